@@ -76,7 +76,7 @@ If the control host is lost, --from restores the cluster file and the known host
       flags.endpoint !== undefined ||
       flags.region !== undefined
     ) {
-      const { DcosctlError } = await import('../src/errors.ts')
+      const { DcosctlError } = await import('../src/base/errors.ts')
       throw new DcosctlError('USAGE', {
         what: 'Name either a master, or a store with backups and the fingerprint of their signer.',
         state: 'Nothing was written.',

@@ -31,8 +31,9 @@ const importsOf = (folder: string) =>
     .filter(({ path }) => path.startsWith(folder))
     .flatMap(({ path, imports }) => imports.map(each => ({ path, each })))
 
-/** From the ground up, as in the map of src/README.md. Files directly in `src/` lie below all rooms. */
+/** From the ground up, as in the map of src/README.md. */
 const rooms = [
+  'src/base/',
   'src/formats/',
   'src/plan/',
   'src/cluster/',
@@ -40,6 +41,7 @@ const rooms = [
   'src/engine/',
   'src/output/',
   'src/files/',
+  'src/http/',
   'src/ssh/',
   'src/zookeeper/',
   'src/mesos/',
@@ -78,7 +80,7 @@ const rooms = [
 const floorOf = (path: string) => rooms.findIndex(room => path.startsWith(room))
 
 test('every file has a room', () => {
-  expect(files.filter(({ path }) => floorOf(path) === -1 && !/^src\/[^/]+\.ts$/.test(path))).toEqual([])
+  expect(files.filter(({ path }) => floorOf(path) === -1)).toEqual([])
 })
 
 test('the map in src/README.md has these rooms, in this order', () => {
@@ -98,11 +100,11 @@ test('a room uses only the rooms below it', () => {
 /** Rooms that work without the rest: what each may import beside itself. */
 const apart: readonly (readonly [room: string, may: readonly string[]])[] = [
   ['src/formats/', ['node:', 'zod', 'tar-stream', 'croner', 'yaml']],
-  ['src/plan/', ['zod', 'src/line-breaks.ts']],
+  ['src/plan/', ['zod', 'src/base/line-breaks.ts']],
   ['src/cluster/', ['src/plan/']],
   ['runbooks/', ['src/plan/', 'src/cluster/']],
-  ['src/engine/', ['src/plan/', 'src/errors.ts', 'node:', 'zod']],
-  ['src/output/', ['src/plan/', 'src/engine/', 'src/errors.ts', 'node:', 'listr2']],
+  ['src/engine/', ['src/plan/', 'src/base/errors.ts', 'node:', 'zod']],
+  ['src/output/', ['src/plan/', 'src/engine/', 'src/base/errors.ts', 'node:', 'listr2']],
 ]
 
 test.each(apart)('%s imports only itself and %j', (room, may) => {

@@ -1,6 +1,6 @@
 // A fake Marathon and a fake Metronome for tests of a restore: definitions in memory, deployments that end after so many questions. Simulated.
 
-import type { ServiceAnswer } from '../src/http.ts'
+import type { ServiceAnswer } from '../src/http/service.ts'
 import type { HttpRequest } from '../src/ssh/host.ts'
 import type { World } from '../src/world/world.ts'
 

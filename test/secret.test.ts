@@ -1,7 +1,7 @@
 // A secret shows itself nowhere but where it is asked for by name.
 import { inspect } from 'node:util'
 import { expect, test } from 'vitest'
-import { Secret } from '../src/secret.ts'
+import { Secret } from '../src/base/secret.ts'
 
 test('a secret prints as *** however it is printed, and is had by reveal() alone', () => {
   const secret = new Secret('swordfish')

@@ -26,7 +26,7 @@ export default class AppsDiff extends BaseCommand {
     const { diffApps, appsDiffText, isSame } = await import('../../src/apps/diff.ts')
     const { appsFrom } = await import('../../src/apps/app-sources.ts')
     const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { exitCodes } = await import('../../src/errors.ts')
+    const { exitCodes } = await import('../../src/base/errors.ts')
     const diff = await withWorld(flags, async world =>
       diffApps(await appsFrom(world, args.before, flags.identity), await appsFrom(world, args.after, flags.identity)),
     )

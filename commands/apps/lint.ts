@@ -58,7 +58,7 @@ ${exitList({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
     const files = argv.map(String)
     const { findings, workloads } = flags.live ? await lintLive(flags, files) : await lintFiles(files, flags)
     const { lintText, sarif } = await import('../../src/apps/lint/report.ts')
-    const { dcosctlVersion } = await import('../../src/version.ts')
+    const { dcosctlVersion } = await import('../../src/base/version.ts')
     if (flags.format === 'sarif') this.answer(JSON.stringify(sarif(findings, dcosctlVersion), null, 2))
     else this.answer(lintText(findings, workloads, this.hasColours()))
     const wrong = ruleBroken(findings, flags['fail-on'])

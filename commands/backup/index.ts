@@ -66,7 +66,7 @@ ${exitList({
   async run(): Promise<object> {
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
-    const { because } = await import('../../src/errors.ts')
+    const { because } = await import('../../src/base/errors.ts')
     const { clusterFilePlaces, loadClusterFile } = await import('../../src/config/load.ts')
     const { backUpAndNotify, planOnly } = await import('../../src/schedule/nightly/back-up.ts')
     const { withWorldOf } = await import('../../src/lock/with-world.ts')

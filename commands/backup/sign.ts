@@ -29,7 +29,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
 
   async run(): Promise<object> {
     const { args, flags } = await this.parse(BackupSign)
-    const { wrongUsage } = await import('../../src/errors.ts')
+    const { wrongUsage } = await import('../../src/base/errors.ts')
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const wanted = { reason: flags.reason, identity: flags.identity }
     if ((args.backup === undefined) !== flags.all)

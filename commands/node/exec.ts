@@ -35,7 +35,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const separator = this.argv.indexOf('--')
     const command = separator === -1 ? [] : this.argv.slice(separator + 1)
     const { argv, flags } = await this.parse(NodeExec, separator === -1 ? this.argv : this.argv.slice(0, separator))
-    const { wrongUsage } = await import('../../src/errors.ts')
+    const { wrongUsage } = await import('../../src/base/errors.ts')
     const { durationOf } = await import('../../src/config/duration-flag.ts')
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { chooseNodes } = await import('../../src/nodes/choose-nodes.ts')

@@ -21,7 +21,7 @@ ${exitList({ CHECK_FAILED: 'the agents are missing, because no Mesos master lead
     const { listMasters } = await import('../../src/nodes/list-masters.ts')
     const { listAgents } = await import('../../src/nodes/list-agents.ts')
     const { nodeTables } = await import('../../src/nodes/node-tables.ts')
-    const { because, DcosctlError } = await import('../../src/errors.ts')
+    const { because, DcosctlError } = await import('../../src/base/errors.ts')
     const { errorJson } = await import('../../src/cli/failure.ts')
     return withWorld(flags, async world => {
       const [masters, agents] = await Promise.allSettled([listMasters(world), listAgents(world)])

@@ -33,7 +33,7 @@ export default class NodeLogs extends BaseCommand {
   async run(): Promise<object> {
     const { argv, flags } = await this.parse(NodeLogs)
     const { setTimeout: wait } = await import('node:timers/promises')
-    const { wrongUsage } = await import('../../src/errors.ts')
+    const { wrongUsage } = await import('../../src/base/errors.ts')
     const { durationOf } = await import('../../src/config/duration-flag.ts')
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { chooseNodes } = await import('../../src/nodes/choose-nodes.ts')

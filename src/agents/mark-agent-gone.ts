@@ -1,6 +1,6 @@
 // Marks an agent gone in Mesos, unless it has come back.
 
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { markGone } from '../mesos/mark-gone.ts'
 import { registryOf } from '../mesos/registry.ts'
 import { agentFate } from '../survey/agent-fate.ts'

@@ -2,10 +2,10 @@
 
 import { resolve } from 'node:path'
 import { forgetAgent } from '../../runbooks/forget-agent.ts'
+import { type DcosctlError, refused } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { logOf } from '../dcos/units.ts'
-import { type DcosctlError, refused } from '../errors.ts'
 import { marksGoneSince } from '../mesos/mark-gone.ts'
 import { isOlder, masterVersion } from '../mesos/master.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'

@@ -1,8 +1,8 @@
 // Plans the deployment of app definitions from files.
 import { type ComparedApp, deployApps } from '../../runbooks/deploy-apps.ts'
 import { besideId, noteBeside, type SideBySide } from '../../runbooks/deploy-beside.ts'
+import { refused, wrongUsage } from '../base/errors.ts'
 import { patienceOf } from '../config/time-limits.ts'
-import { refused, wrongUsage } from '../errors.ts'
 import { type AppOrPod, isWithin } from '../marathon/apps-in-groups.ts'
 import { ownRole } from '../marathon/marathon.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'

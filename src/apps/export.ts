@@ -2,7 +2,7 @@
 
 import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { wrongUsage } from '../errors.ts'
+import { wrongUsage } from '../base/errors.ts'
 import { leadsOut } from '../files/leads-out.ts'
 import { writeWhole } from '../files/whole-file.ts'
 import { appsAndPodsIn, isWithin } from '../marathon/apps-in-groups.ts'

@@ -1,7 +1,7 @@
 // Reads app definitions from files and folders, JSON or YAML.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { because, wrongUsage } from '../errors.ts'
+import { because, wrongUsage } from '../base/errors.ts'
 import { leadsOut } from '../files/leads-out.ts'
 import { readSmallFile } from '../files/small-file.ts'
 import { locatedJson } from '../formats/located-json.ts'

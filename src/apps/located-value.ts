@@ -1,5 +1,5 @@
 // A value in an app definition, with its place.
-import { isObject } from '../same-json.ts'
+import { isObject } from '../base/same-json.ts'
 
 // Missing values and wrong types read as undefined, so that no definition breaks a rule.
 

@@ -1,8 +1,8 @@
 // Plans the way back from an unfinished deployment beside the old version.
 import { besideId } from '../../runbooks/deploy-beside.ts'
 import { rollBackApp } from '../../runbooks/roll-back-app.ts'
+import { refused } from '../base/errors.ts'
 import { patienceOf } from '../config/time-limits.ts'
-import { refused } from '../errors.ts'
 import { currentDefinition, definitionAt, deploymentsOf } from '../marathon/apps.ts'
 import { instancesOf } from '../marathon/definition.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'

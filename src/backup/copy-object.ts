@@ -1,9 +1,9 @@
 // Copies one object of a backup, and tries again if that fails.
 import { setTimeout as pause } from 'node:timers/promises'
+import { because } from '../base/errors.ts'
 import type { Absent } from '../cluster/facts.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import type { StepContext } from '../engine/ports.ts'
-import { because } from '../errors.ts'
 import type { PlannedObject } from '../plan/actions.ts'
 import type { BackupWriter } from '../store/backup-writer.ts'
 import type { BackupObject } from '../store/manifest.ts'

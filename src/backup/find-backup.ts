@@ -1,5 +1,5 @@
 // Finds the backup that a command is about: the named one, or the newest.
-import { DcosctlError } from '../errors.ts'
+import { DcosctlError } from '../base/errors.ts'
 import { type Cluster, newestFirst, readManifest } from '../store/backups.ts'
 import type { Manifest } from '../store/manifest.ts'
 import type { Store } from '../store/store.ts'

@@ -1,7 +1,7 @@
 // Opens an object of a backup that a plan has pinned.
 
+import { Failed } from '../base/errors.ts'
 import { decrypterFor } from '../config/identity-file.ts'
-import { Failed } from '../errors.ts'
 import type { BackupSource } from '../plan/actions.ts'
 import { readManifest } from '../store/backups.ts'
 import { type BackupObject, manifestDigest } from '../store/manifest.ts'

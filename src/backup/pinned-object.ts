@@ -1,6 +1,6 @@
 // Pins objects of a backup by digest, so that later runs read the same bytes.
 import { resolve } from 'node:path'
-import { refused, wrongUsage } from '../errors.ts'
+import { refused, wrongUsage } from '../base/errors.ts'
 import type { BackupSource } from '../plan/actions.ts'
 import type { Content } from '../store/content.ts'
 import { type BackupObject, hasKind, type Manifest, manifestDigest, type ObjectOf } from '../store/manifest.ts'

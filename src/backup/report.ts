@@ -1,8 +1,8 @@
 // Shows backups: a table of all, or the details of one.
 
+import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { table } from '../cli/table.ts'
 import { ageOf } from '../config/duration.ts'
-import { withoutLineBreaks } from '../line-breaks.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized } from '../output/one-line.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'

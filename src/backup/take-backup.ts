@@ -2,8 +2,9 @@
 // Without a manifest nothing counts as a backup. A retry first removes what a killed attempt left.
 
 import { hostname } from 'node:os'
+import { because, Failed } from '../base/errors.ts'
+import { dcosctlVersion } from '../base/version.ts'
 import { InDoubt } from '../engine/errors.ts'
-import { because, Failed } from '../errors.ts'
 import { fingerprint } from '../formats/ssh-key.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { backupFolder, deleteLeftover } from '../store/backup-folder.ts'
@@ -11,7 +12,6 @@ import { type BackupWriter, backupWriter } from '../store/backup-writer.ts'
 import { readManifest } from '../store/backups.ts'
 import { hasKind } from '../store/manifest.ts'
 import { saySigned, whoSigned } from '../store/signed.ts'
-import { dcosctlVersion } from '../version.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore } from '../world/planned-store.ts'
 import { copyObject } from './copy-object.ts'

@@ -1,6 +1,7 @@
 // Checks that Mesos will accept an agent again after its restart.
+
+import { ifThere } from '../base/errors.ts'
 import { agentSettingsScript, settingsAfterStart, settingsFile } from '../dcos/agent-settings.ts'
-import { ifThere } from '../errors.ts'
 import { refusedChanges } from '../mesos/agent-changes.ts'
 import { mesosFlags } from '../mesos/master-metrics.ts'
 import { PortClosed } from '../ssh/errors.ts'

@@ -1,7 +1,8 @@
 // Asks several nodes the same question at once, and combines the answers into one result.
+
+import { because, remedyOf } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { counted, listSome } from '../cluster/list-some.ts'
-import { because, remedyOf } from '../errors.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { NodeName, Verdict } from '../plan/types.ts'
 import { provesDown } from '../survey/outage.ts'
 

@@ -1,6 +1,7 @@
 // Checks the nodes' hosts before an upgrade. Warnings don't stop it, errors do.
+
+import type { Complaint } from '../base/complaint.ts'
 import { listSome } from '../cluster/list-some.ts'
-import type { Complaint } from '../complaint.ts'
 import {
   complainOfClock,
   complainOfDisks,

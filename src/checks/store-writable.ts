@@ -1,5 +1,5 @@
 // Checks that the store can write, read and remove an object.
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import { StoreError } from '../store/store.ts'
 import type { Ask } from './checker.ts'
 

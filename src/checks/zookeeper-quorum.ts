@@ -1,6 +1,6 @@
 // Checks that all ZooKeeper servers answer and follow one leader.
 
-import { because, remedyOf } from '../errors.ts'
+import { because, remedyOf } from '../base/errors.ts'
 import type { Verdict } from '../plan/types.ts'
 import { provesDown } from '../survey/outage.ts'
 import { adviseOnZookeeper } from '../survey/why-down.ts'

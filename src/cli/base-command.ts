@@ -1,6 +1,6 @@
 // What all commands share: common flags, output, and how errors are shown.
 import { Command, Flags } from '@oclif/core'
-import { type Code, type DcosctlError, exitCodes } from '../errors.ts'
+import { type Code, type DcosctlError, exitCodes } from '../base/errors.ts'
 import { toStderr, toStdout } from '../output/terminal.ts'
 import { hasColours } from './colours.ts'
 import { type Display, errorJson, errorText, exitCodeOf } from './failure.ts'

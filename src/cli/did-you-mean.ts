@@ -1,5 +1,5 @@
 // Suggests the command or flag that you meant to type.
-import { type DcosctlError, wrongUsage } from '../errors.ts'
+import { type DcosctlError, wrongUsage } from '../base/errors.ts'
 
 /** The known word with the fewest changes, or undefined if none is close. A swap is one change. */
 export function closest(typed: string, known: readonly string[]): string | undefined {

@@ -1,5 +1,5 @@
 // Shows an error: what happened, the state of the cluster, what to type next.
-import { because, type Code, codeBefore, DcosctlError, exitCodes } from '../errors.ts'
+import { because, type Code, codeBefore, DcosctlError, exitCodes } from '../base/errors.ts'
 import { paint } from '../output/terminal.ts'
 import { points, wrap } from '../plan/wrap.ts'
 

@@ -1,7 +1,7 @@
 // Turns errors of lower layers into errors for the operator; others are internal errors.
 
-import { because, DcosctlError, Failed } from '../errors.ts'
-import { UnexpectedAnswer } from '../http.ts'
+import { because, DcosctlError, Failed } from '../base/errors.ts'
+import { UnexpectedAnswer } from '../http/service.ts'
 import { capitalized } from '../output/one-line.ts'
 import { NodeError } from '../ssh/errors.ts'
 import { WrongIdentity } from '../store/open-object.ts'

@@ -1,6 +1,6 @@
 // Flags and exit codes of the commands that start or resume a run.
 import { Flags } from '@oclif/core'
-import { exitCodes } from '../errors.ts'
+import { exitCodes } from '../base/errors.ts'
 import { exitList } from './base-command.ts'
 
 const progressKinds = ['tty', 'plain', 'jsonl'] as const

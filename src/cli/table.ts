@@ -1,6 +1,6 @@
 // Tables that fit 80 columns: text wraps within its column.
 import { stripVTControlCharacters } from 'node:util'
-import { withoutLineBreaks } from '../line-breaks.ts'
+import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { paint } from '../output/terminal.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
 

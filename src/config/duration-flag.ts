@@ -1,5 +1,5 @@
 // Reads a duration from the command line.
-import { wrongUsage } from '../errors.ts'
+import { wrongUsage } from '../base/errors.ts'
 import { longestWait, parseDuration } from './duration.ts'
 
 /** Seconds. @throws DcosctlError USAGE */

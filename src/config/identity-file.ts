@@ -1,7 +1,7 @@
 // Reads the age identity that decrypts backups, from a file written by `age-keygen`.
-import { because, wrongUsage } from '../errors.ts'
+import { because, wrongUsage } from '../base/errors.ts'
+import { Secret } from '../base/secret.ts'
 import { readSmallFile } from '../files/small-file.ts'
-import { Secret } from '../secret.ts'
 import type { Decrypt } from '../store/open-object.ts'
 
 /** @throws DcosctlError USAGE for a file that can't be read or holds no identity */

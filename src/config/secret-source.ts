@@ -1,9 +1,9 @@
 // Reads a secret from the environment, a file or a command.
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { because, wrongUsage } from '../errors.ts'
+import { because, wrongUsage } from '../base/errors.ts'
+import { Secret } from '../base/secret.ts'
 import { readSmallFile } from '../files/small-file.ts'
-import { Secret } from '../secret.ts'
 import type { SecretSource } from './schema.ts'
 
 const commandWithin = 30_000

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { link, lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { because, hasCode } from '../errors.ts'
+import { because, hasCode } from '../base/errors.ts'
 import { syncFolder } from '../files/whole-file.ts'
 import { newPrivateKey, type PrivateSshKey, privateKeyFile, readPrivateKey } from '../formats/ssh-key.ts'
 import { parseSigner, type Signer } from '../store/signed.ts'

@@ -1,6 +1,6 @@
 // Asks Exhibitor about ZooKeeper. Beware: some of its GETs (`/cluster/restart`) change state.
 import { z } from 'zod'
-import { askJson, readJson, type Service } from '../http.ts'
+import { askJson, readJson, type Service } from '../http/service.ts'
 import { nodeName } from '../plan/values.ts'
 
 export const exhibitor = { ports: [8181], says: 'Exhibitor' } as const

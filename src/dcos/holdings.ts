@@ -1,5 +1,5 @@
 // Finds out which optional parts a master and the bootstrap host have.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { units } from './units.ts'
 
 /** dcos/dcos links units below /etc/systemd/system; cockroach and etcd come as packages. */

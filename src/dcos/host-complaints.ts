@@ -1,5 +1,5 @@
 // What is wrong with a node's host. Health checks and upgrades judge it alike.
-import { type Complaint, notMeasured } from '../complaint.ts'
+import { type Complaint, notMeasured } from '../base/complaint.ts'
 import type { NodeHost } from './node-host.ts'
 import { zookeeperTransactions } from './service-data.ts'
 

@@ -1,6 +1,6 @@
 // Fetches a node upgrade script and reads its versions (dcos/dcos dcos_installer/upgrade.py).
 import { createHash } from 'node:crypto'
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 
 export interface ScriptVersions {
   readonly from: string

@@ -3,7 +3,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
-import { DcosctlError, wrongUsage } from '../errors.ts'
+import { DcosctlError, wrongUsage } from '../base/errors.ts'
 import { withScratchFolder } from '../files/scratch-folder.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { diffStates, type ZnodeDifference } from '../formats/zookeeper/diff-states.ts'

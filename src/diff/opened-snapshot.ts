@@ -1,7 +1,7 @@
 // Opens one side of a comparison: a backup, or the cluster as it is.
 
 import { parseJson } from '../backup/objects/parse-json.ts'
-import { because, DcosctlError, Failed } from '../errors.ts'
+import { because, DcosctlError, Failed } from '../base/errors.ts'
 import { decodeLogArchive } from '../formats/replicated-log/archive.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { inspect } from '../formats/zookeeper/inspect.ts'

@@ -1,7 +1,7 @@
 // Compares lists of named things, such as apps, agents or quotas.
 
 import { isDeepStrictEqual } from 'node:util'
-import { isObject } from '../same-json.ts'
+import { isObject } from '../base/same-json.ts'
 
 export interface Resources {
   /** For example `Marathon apps`. */

@@ -1,9 +1,9 @@
 // Deletes what a plan names on a node, if nothing uses it by now.
 
+import { Failed } from '../base/errors.ts'
 import { type DiskPlaces, diskPlaces } from '../dcos/disk-places.ts'
 import { zookeeperData } from '../dcos/service-data.ts'
 import { binName } from '../dcos/unused-folders.ts'
-import { Failed } from '../errors.ts'
 import { quote } from '../ssh/quote.ts'
 import { deletableFunctions } from './deletable.ts'
 

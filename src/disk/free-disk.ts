@@ -1,9 +1,9 @@
 // Deletes what a plan names from the disks of nodes. What is in use or has changed since stays.
 
+import { because, Failed } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { counted, listSome } from '../cluster/list-some.ts'
-import { because, Failed } from '../errors.ts'
 import { sayBytes } from '../output/bytes.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { ActionOf } from '../plan/actions.ts'
 import { askAsRoot } from '../survey/node.ts'
 import type { Does } from '../world/does.ts'

@@ -1,7 +1,7 @@
 // How soon a disk is full, from the free space that scheduled backups and `check --record` keep on this machine.
 import { z } from 'zod'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { type Environment, HistoryFile } from '../files/history-file.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { World } from '../world/world.ts'
 

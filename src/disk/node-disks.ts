@@ -1,8 +1,8 @@
 // What fills the disks of a node, and what of it may be deleted, by one script. Pure parser beside it.
 
+import { Failed } from '../base/errors.ts'
 import { type DiskPlaces, diskPlaces } from '../dcos/disk-places.ts'
 import { binName } from '../dcos/unused-folders.ts'
-import { Failed } from '../errors.ts'
 import { type Deletable, type DeletableKind, deletableKinds, deletable as deletableSchema } from '../plan/actions.ts'
 import { deletableFunctions } from './deletable.ts'
 

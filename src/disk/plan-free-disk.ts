@@ -1,8 +1,8 @@
 // Plans `disk --prune`: what may be deleted now, node by node. Changes nothing.
 
 import { freeDiskSpace } from '../../runbooks/free-disk.ts'
+import { refused } from '../base/errors.ts'
 import { listSome } from '../cluster/list-some.ts'
-import { refused } from '../errors.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { notes } from '../plan/words.ts'
 import type { World } from '../world/world.ts'

@@ -1,6 +1,7 @@
 // What `dcosctl disk` answers: disks, how soon each is full, and what could be deleted.
+
+import { DcosctlError } from '../base/errors.ts'
 import { listSome } from '../cluster/list-some.ts'
-import { DcosctlError } from '../errors.ts'
 import { type DiskReading, fullIn } from './growth.ts'
 import type { SurveyedDisks } from './survey-disks.ts'
 

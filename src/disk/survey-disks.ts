@@ -1,10 +1,11 @@
 // Asks nodes what fills their disks, and what of it may be deleted. Reads only.
+
+import { because } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { counted } from '../cluster/list-some.ts'
 import { seconds } from '../config/time-limits.ts'
-import { because } from '../errors.ts'
 import { type ChosenNodes, chooseNodes } from '../nodes/choose-nodes.ts'
 import { progressLine } from '../output/progress-line.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { DiskLimits } from '../plan/actions.ts'
 import type { NodeName } from '../plan/types.ts'
 import { askAsRoot } from '../survey/node.ts'

@@ -1,5 +1,5 @@
 // Waiting that can be aborted, and asking again and again within a time limit.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import type { TimeLimit } from '../plan/types.ts'
 import type { Clock } from './ports.ts'
 

@@ -1,5 +1,5 @@
 // Drives a run in this process: writes its events and knows when to stop.
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import type { ActionData, PartId } from '../plan/types.ts'
 import { JournalUnwritable } from './errors.ts'
 import type { Progress, RunEvent, Stop } from './events.ts'

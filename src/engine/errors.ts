@@ -1,5 +1,5 @@
 // What a performer, the lock or the journal can report to the engine.
-import { because, DcosctlError, Failed } from '../errors.ts'
+import { because, DcosctlError, Failed } from '../base/errors.ts'
 
 /**
  * Thrown by a performer when only a person can tell whether the step is done (`dcosctl run

@@ -1,5 +1,5 @@
 // Asks a check until it has been healthy for long enough, or pauses the run.
-import { because, inShort, remedyOf } from '../errors.ts'
+import { because, inShort, remedyOf } from '../base/errors.ts'
 import { sayTime } from '../plan/say-time.ts'
 import type { ActionData, CheckData, Gate, PartId, Verdict } from '../plan/types.ts'
 import { type Countdown, startCountdown } from './countdown.ts'

@@ -1,6 +1,6 @@
 // Encodes and decodes the records of a journal: one JSON line each, with a checksum.
 import { createHash } from 'node:crypto'
-import { DcosctlError } from '../errors.ts'
+import { DcosctlError } from '../base/errors.ts'
 import { type RunEvent, runEvent } from './events.ts'
 
 const version = 1

@@ -1,5 +1,5 @@
 // Chooses the lane to start next, or waits until one can be chosen.
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import { sayTime } from '../plan/say-time.ts'
 import type { NodeName, Rolling } from '../plan/types.ts'
 import { pause, startCountdown, unlessAborted } from './countdown.ts'

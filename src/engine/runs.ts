@@ -2,7 +2,7 @@
 import { readdir } from 'node:fs/promises'
 import { homedir, userInfo } from 'node:os'
 import { join } from 'node:path'
-import { because, hasCode, ifThere } from '../errors.ts'
+import { because, hasCode, ifThere } from '../base/errors.ts'
 import { readJournal } from './journal-file.ts'
 import { fold, type RunState } from './state.ts'
 

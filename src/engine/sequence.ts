@@ -1,5 +1,5 @@
 // Runs parts one after the other. What a during stops is always started again.
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import type { During, LanePart } from '../plan/types.ts'
 import { contextOf, type Drive } from './driver.ts'
 import type { Stop } from './events.ts'

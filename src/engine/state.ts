@@ -1,5 +1,5 @@
 // Computes the state of a run from its events.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import type { During, NodeName, PartId, Plan, Verdict } from '../plan/types.ts'
 import type { Driver, RunEvent, StepPresence, Stop } from './events.ts'
 import { visitPlan } from './plan-parts.ts'

@@ -1,5 +1,5 @@
 // Runs one step: looks whether it is done, journals its start, performs it.
-import { because, remedyOf } from '../errors.ts'
+import { because, remedyOf } from '../base/errors.ts'
 import type { ActionData, PartId, Step } from '../plan/types.ts'
 import { pause, unlessAborted } from './countdown.ts'
 import { contextOf, type Drive } from './driver.ts'

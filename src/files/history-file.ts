@@ -2,8 +2,8 @@
 import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { z } from 'zod'
+import { ifThere } from '../base/errors.ts'
 import { runsFolder } from '../engine/runs.ts'
-import { ifThere } from '../errors.ts'
 import { readSmallFile } from './small-file.ts'
 import { writeWhole } from './whole-file.ts'
 

@@ -1,5 +1,5 @@
 // Writes a page for a browser, for anybody on this host to read.
-import { because, wrongUsage } from '../errors.ts'
+import { because, wrongUsage } from '../base/errors.ts'
 import { writeWhole } from './whole-file.ts'
 
 /** A typo must not replace the cluster file. @throws DcosctlError USAGE */

@@ -1,7 +1,7 @@
 // Whether a link leads out of a folder. In a folder from git, somebody else may have made it.
 import { realpath } from 'node:fs/promises'
 import { relative } from 'node:path'
-import { hasCode, ifThere } from '../errors.ts'
+import { hasCode, ifThere } from '../base/errors.ts'
 
 /** False for what is not there. */
 export async function leadsOut(folder: string, path: string): Promise<boolean> {

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdtemp, statfs } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DcosctlError } from '../errors.ts'
+import { DcosctlError } from '../base/errors.ts'
 import { sayBytes } from '../output/bytes.ts'
 
 /**

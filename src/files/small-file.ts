@@ -1,7 +1,7 @@
 // Reads a small file, and refuses one that is suspiciously large.
 
 import { type FileHandle, open } from 'node:fs/promises'
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { sayBytes } from '../output/bytes.ts'
 
 /** Counts what it reads: pipes have no size, and logs may grow. @throws Error with the limit */

@@ -1,6 +1,6 @@
 // Deletes what a removed framework kept in ZooKeeper: as a restore that mirrors an empty subtree.
 
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import type { ActionOf } from '../plan/actions.ts'
 import type { MergeRule } from '../restore/subtree/compare.ts'
 import { bytesOf } from '../restore/subtree/read-subtree.ts'

@@ -1,8 +1,8 @@
 // Frees what a removed framework reserved on one agent: first its volumes, then the rest.
 
+import { Failed } from '../base/errors.ts'
 import type { Look } from '../engine/ports.ts'
-import { Failed } from '../errors.ts'
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import { destroyVolumes, unreserve } from '../mesos/free-resources.ts'
 import { type Resource, reservationsOf, volumeOf } from '../mesos/reservations.ts'
 import type { ActionOf } from '../plan/actions.ts'

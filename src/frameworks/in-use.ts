@@ -1,7 +1,7 @@
 // Whether a framework still uses what is about to be freed. Asked when the plan is made, and again before each change.
 
+import { Failed } from '../base/errors.ts'
 import { serviceKey } from '../dcos/service-name.ts'
-import { Failed } from '../errors.ts'
 import { frameworksOf, type MesosFramework } from '../mesos/frameworks.ts'
 import { leadingMesos } from '../survey/mesos-leader.ts'
 import type { World } from '../world/world.ts'

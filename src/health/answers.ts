@@ -1,9 +1,10 @@
 // One verdict from what each node answered.
+
+import type { Complaint } from '../base/complaint.ts'
+import { type Severity, worstFirst } from '../base/severity.ts'
 import { listSome } from '../cluster/list-some.ts'
-import type { Complaint } from '../complaint.ts'
 import type { Metrics } from '../mesos/master-metrics.ts'
 import type { NodeName } from '../plan/types.ts'
-import { type Severity, worstFirst } from '../severity.ts'
 import type { Finding } from './health-check.ts'
 import type { OfNode } from './observed.ts'
 

@@ -1,6 +1,6 @@
 // Asks the same thing again and again. A slow answer holds up nobody, and the last one is kept with its time.
 import { setTimeout as pause } from 'node:timers/promises'
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import { provesDown } from '../survey/outage.ts'
 import type { Answer } from './cluster-status.ts'
 

@@ -1,9 +1,10 @@
 // Runs health checks in parallel, each with its own time limit.
+
+import { because, Failed, inShort, remedyOf, wrongUsage } from '../base/errors.ts'
+import { nodesAtOnce } from '../base/parallel.ts'
+import type { Severity } from '../base/severity.ts'
 import { unlessAborted } from '../engine/countdown.ts'
-import { because, Failed, inShort, remedyOf, wrongUsage } from '../errors.ts'
-import { nodesAtOnce } from '../parallel.ts'
 import type { Verdict } from '../plan/types.ts'
-import type { Severity } from '../severity.ts'
 import { discoverAgents } from '../survey/mesos-leader.ts'
 import { provesDown } from '../survey/outage.ts'
 import { masterNames, type World } from '../world/world.ts'

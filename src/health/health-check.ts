@@ -1,6 +1,7 @@
 // The type of a health check. Add new ones to the list of their topic in `checks/`.
+
+import type { Severity } from '../base/severity.ts'
 import type { Verdict } from '../plan/types.ts'
-import type { Severity } from '../severity.ts'
 import type { Observed } from './observed.ts'
 
 export type Category = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'

@@ -1,6 +1,7 @@
 // What `check` compares with, and what it keeps, by its flags.
+
+import { refused, wrongUsage } from '../base/errors.ts'
 import { parseDuration } from '../config/duration.ts'
-import { refused, wrongUsage } from '../errors.ts'
 import type { Environment } from '../files/history-file.ts'
 import type { History } from './check.ts'
 import { checkHistory } from './history.ts'

@@ -1,6 +1,7 @@
 // Prints health checks for Prometheus and as JUnit XML. Pure.
+
+import { isAtLeast, type Severity } from '../base/severity.ts'
 import { type Metric, prometheusText } from '../formats/prometheus.ts'
-import { isAtLeast, type Severity } from '../severity.ts'
 import type { CheckResult } from './check.ts'
 
 export function checkMetrics(

@@ -1,12 +1,13 @@
 // What the health checks look at, each thing asked for once however many checks want it.
+
+import { because } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { exhibitor } from '../dcos/exhibitor.ts'
-import { because } from '../errors.ts'
 import { apps, deployments } from '../marathon/marathon.ts'
 import { queued } from '../marathon/queue.ts'
 import { clusterInBrief, rolesWithFramework } from '../mesos/cluster-in-brief.ts'
 import { masterPort } from '../mesos/master.ts'
 import { masterMetrics, mesosFlags } from '../mesos/master-metrics.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { Check } from '../plan/checks.ts'
 import type { NodeName } from '../plan/types.ts'
 import { checkers } from '../runs/checks.ts'

@@ -1,6 +1,7 @@
 // Suggests rebuilding ZooKeeper if it is broken on a single master.
+
+import { ifThere } from '../base/errors.ts'
 import { onlyOneOut } from '../cluster/zookeeper-members.ts'
-import { ifThere } from '../errors.ts'
 import { lockHeld } from '../lock/held.ts'
 import type { NodeName } from '../plan/types.ts'
 import { askNode } from '../survey/node.ts'

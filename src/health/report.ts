@@ -1,10 +1,10 @@
 // Formats the results of health checks. Pure.
 
+import { DcosctlError } from '../base/errors.ts'
+import { isAtLeast, type Severity, worstFirst } from '../base/severity.ts'
 import { table } from '../cli/table.ts'
-import { DcosctlError } from '../errors.ts'
 import { paint } from '../output/terminal.ts'
 import { points } from '../plan/wrap.ts'
-import { isAtLeast, type Severity, worstFirst } from '../severity.ts'
 import type { CheckResult } from './check.ts'
 import type { HealthCheck } from './health-check.ts'
 

@@ -1,6 +1,7 @@
 // The page of `dcosctl status`. Pure.
+
+import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { table } from '../cli/table.ts'
-import { withoutLineBreaks } from '../line-breaks.ts'
 import { sayRoughly } from '../output/durations.ts'
 import { foldLine, textColumns } from '../plan/wrap.ts'
 import { sayLostLogs } from '../survey/lost-logs.ts'

@@ -1,8 +1,8 @@
 // `dcosctl status --watch`: the page of `status`, asked and drawn again until the operator ends it.
 import { setTimeout as pause } from 'node:timers/promises'
+import { wrongUsage } from '../base/errors.ts'
 import { durationOf } from '../config/duration-flag.ts'
 import { unlessAborted } from '../engine/countdown.ts'
-import { wrongUsage } from '../errors.ts'
 import { pageScreen } from '../output/page-screen.ts'
 import { textColumns } from '../plan/wrap.ts'
 import { type Listening, listen } from '../runs/interruption.ts'

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { stringify } from 'yaml'
+import { because, wrongUsage } from '../base/errors.ts'
 import { parseClusterFile } from '../config/load.ts'
-import { because, wrongUsage } from '../errors.ts'
 import type { DiscoveredCluster } from './discover.ts'
 
 /** Call it before asking any questions. @throws DcosctlError USAGE */

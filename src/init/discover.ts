@@ -1,5 +1,7 @@
 // Discovers the nodes of a cluster from one of its masters.
 
+import { because, DcosctlError } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { toOperatorError } from '../cli/operator-error.ts'
 import { isAddress, namesOf } from '../cluster/node-name.ts'
 import { compareNames } from '../cluster/ranks.ts'
@@ -7,10 +9,8 @@ import { clusterStatus } from '../dcos/exhibitor.ts'
 import { clusterIdFile } from '../dcos/master-files.ts'
 import { type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
 import { isStrictScript, noStrictMode } from '../dcos/strict-mode.ts'
-import { because, DcosctlError } from '../errors.ts'
 import { registeredAgents } from '../mesos/agents.ts'
 import { clusterName, leaderAccordingTo } from '../mesos/master.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { Host } from '../ssh/host.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { bootstrapName, serviceOn } from '../world/world.ts'

@@ -3,9 +3,9 @@
 // signer has signed it.
 import { resolve } from 'node:path'
 import { isMap, parseDocument } from 'yaml'
+import { DcosctlError } from '../base/errors.ts'
 import { decrypterFor } from '../config/identity-file.ts'
 import { parseClusterFile } from '../config/load.ts'
-import { DcosctlError } from '../errors.ts'
 import { readManifest } from '../store/backups.ts'
 import { collected } from '../store/bytes.ts'
 import { isBackupId, type Manifest, manifestName, takenAt } from '../store/manifest.ts'

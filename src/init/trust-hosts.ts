@@ -1,8 +1,8 @@
 // Logs in to hosts, and asks you to confirm host keys that are new.
 import { appendFile } from 'node:fs/promises'
+import { DcosctlError } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { askPerson } from '../cli/ask-person.ts'
-import { DcosctlError } from '../errors.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import { HostKeyUnknown } from '../ssh/errors.ts'
 import type { Hosts } from '../ssh/host.ts'
 import { defaultKeepalive, openHosts } from '../ssh/hosts.ts'

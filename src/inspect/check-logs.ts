@@ -1,7 +1,7 @@
 // Finds and checks the replicated logs in a folder or an archive.
 import { basename, resolve } from 'node:path'
+import { DcosctlError } from '../base/errors.ts'
 import { mesosMasterData } from '../dcos/service-data.ts'
-import { DcosctlError } from '../errors.ts'
 import { checkLog, type LogName, type LogVerdict } from '../formats/replicated-log/archive.ts'
 import { LogDamage } from '../formats/replicated-log/damage.ts'
 import { overlayVariable } from '../formats/replicated-log/overlay.ts'

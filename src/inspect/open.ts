@@ -1,7 +1,7 @@
 // Opens a folder or an archive for `inspect`.
 import { readFile, stat } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import { Failed, hasCode, wrongUsage } from '../errors.ts'
+import { Failed, hasCode, wrongUsage } from '../base/errors.ts'
 import type { Note } from '../formats/zookeeper/damage.ts'
 import type { DataFiles } from '../formats/zookeeper/data-files.ts'
 import { openFiles } from '../formats/zookeeper/open-files.ts'

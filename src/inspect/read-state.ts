@@ -1,5 +1,5 @@
 // Reads ZooKeeper files for `inspect zookeeper`.
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import { type Inspection, inspect } from '../formats/zookeeper/inspect.ts'
 import { BrokenArchive, openForInspection, recordedBeside } from './open.ts'
 

@@ -1,5 +1,5 @@
 // Runs `inspect replicated-log`.
-import { because, DcosctlError } from '../errors.ts'
+import { because, DcosctlError } from '../base/errors.ts'
 import type { LogName, LogVerdict } from '../formats/replicated-log/archive.ts'
 import { checkLogs } from './check-logs.ts'
 import { BrokenArchive } from './open.ts'

@@ -1,5 +1,5 @@
 // Explains why `inspect zookeeper` exits with 3.
-import { DcosctlError } from '../errors.ts'
+import { DcosctlError } from '../base/errors.ts'
 import { hex, type Note } from '../formats/zookeeper/damage.ts'
 import type { Proven, Unproven } from '../formats/zookeeper/data-files.ts'
 import { noteText } from './zookeeper-text.ts'

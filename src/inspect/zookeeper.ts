@@ -1,6 +1,6 @@
 // Runs `inspect zookeeper`.
 import type { Writable } from 'node:stream'
-import { because, DcosctlError, wrongUsage } from '../errors.ts'
+import { because, DcosctlError, wrongUsage } from '../base/errors.ts'
 import { changesIn } from '../formats/zookeeper/changes.ts'
 import { hex, type Note } from '../formats/zookeeper/damage.ts'
 import type { InspectedState, Inspection } from '../formats/zookeeper/inspect.ts'

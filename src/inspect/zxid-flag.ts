@@ -1,5 +1,5 @@
 // Parses a flag that takes a zxid.
-import { wrongUsage } from '../errors.ts'
+import { wrongUsage } from '../base/errors.ts'
 
 /** Requires 0x: file names have hex without it, mntr has decimals. @throws DcosctlError USAGE */
 export function zxidOf(flag: string, text: string | undefined): bigint | undefined {

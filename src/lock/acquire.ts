@@ -1,12 +1,12 @@
 // Acquires the lock that a run needs, and releases it when the run ends.
 
+import { because, DcosctlError } from '../base/errors.ts'
+import { pollUntil } from '../base/poll.ts'
 import { whoami } from '../cli/whoami.ts'
 import { seconds } from '../config/time-limits.ts'
 import { LockLost } from '../engine/errors.ts'
 import type { Hold } from '../engine/ports.ts'
-import { because, DcosctlError } from '../errors.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { pollUntil } from '../poll.ts'
 import type { World } from '../world/world.ts'
 import { bootClock } from '../zookeeper/session/clock.ts'
 import { ConnectionLost, SessionExpired } from '../zookeeper/session/errors.ts'

@@ -2,10 +2,10 @@
 //
 // The run relies on the disks. The lock in ZooKeeper, while it answers, keeps out other operators.
 
+import { because, ifThere } from '../base/errors.ts'
+import { pollUntil } from '../base/poll.ts'
 import { whoami } from '../cli/whoami.ts'
-import { because, ifThere } from '../errors.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { pollUntil } from '../poll.ts'
 import type { World } from '../world/world.ts'
 import { NoClusterId } from '../zookeeper/session/cluster-id.ts'
 import { ConnectionLost, NoServer, SessionExpired } from '../zookeeper/session/errors.ts'

@@ -1,5 +1,5 @@
 // Adds to an error that another run is restarting masters, if that may explain it.
-import { because, DcosctlError } from '../errors.ts'
+import { because, DcosctlError } from '../base/errors.ts'
 import { isOutage } from '../survey/outage.ts'
 import type { World } from '../world/world.ts'
 import { refuseWhileBusy } from './session.ts'

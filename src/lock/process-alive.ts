@@ -1,5 +1,5 @@
 // Tells whether a process on this machine is alive.
-import { hasCode } from '../errors.ts'
+import { hasCode } from '../base/errors.ts'
 
 export function processAlive(pid: number): boolean {
   try {

@@ -2,7 +2,7 @@
 import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { refused } from '../errors.ts'
+import { refused } from '../base/errors.ts'
 import { sessionOptions } from '../survey/zookeeper-session.ts'
 import type { World } from '../world/world.ts'
 import { readClusterId } from '../zookeeper/session/cluster-id.ts'

@@ -1,7 +1,7 @@
 // Reads, creates, changes and removes a single app or pod in Marathon.
 import { z } from 'zod'
-import { readJson, type Service, type ServiceAnswer } from '../http.ts'
-import { refusal } from '../refusal.ts'
+import { refusal } from '../http/refusal.ts'
+import { readJson, type Service, type ServiceAnswer } from '../http/service.ts'
 import type { Kind } from './definition.ts'
 import { type Definition, definition } from './groups.ts'
 import { deployments } from './marathon.ts'

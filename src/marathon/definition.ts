@@ -1,6 +1,6 @@
 // Compares definitions of apps and pods, without what Marathon adds to them.
 // Source: mesosphere/marathon docs/docs/rest-api/public/api/v2/types/{app,pod}.raml, 1.4 to 1.11.
-import { type Defaults, isObject, type Json, sameJson } from '../same-json.ts'
+import { type Defaults, isObject, type Json, sameJson } from '../base/same-json.ts'
 import type { Definition } from './groups.ts'
 
 export type Kind = 'app' | 'pod'

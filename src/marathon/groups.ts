@@ -1,8 +1,8 @@
 // Reads Marathon's groups with all apps and pods, live or from a backup.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { isJson, type Json } from '../base/same-json.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 import { appId } from '../plan/values.ts'
-import { isJson, type Json } from '../same-json.ts'
 
 export const groupsPath = '/v2/groups?embed=group.groups&embed=group.apps&embed=group.pods'
 

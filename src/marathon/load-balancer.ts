@@ -1,5 +1,5 @@
 // Asks the HAProxy of a Marathon-LB which servers it sends traffic to.
-import { type Service, UnexpectedAnswer } from '../http.ts'
+import { type Service, UnexpectedAnswer } from '../http/service.ts'
 
 /** mesosphere/marathon-lb config.py, `listen stats`. */
 export const statsPort = 9090

@@ -1,6 +1,6 @@
 // Asks Marathon for its leader, apps and deployments. Read-only.
 import { z } from 'zod'
-import { askBigJson, askJson, type Service, UnexpectedAnswer } from '../http.ts'
+import { askBigJson, askJson, type Service, UnexpectedAnswer } from '../http/service.ts'
 import { pods } from './pods.ts'
 
 export const marathonPort = 8080

@@ -1,6 +1,6 @@
 // Reads how many instances of each pod run.
 import { z } from 'zod'
-import { readJson, type Service } from '../http.ts'
+import { readJson, type Service } from '../http/service.ts'
 
 const path = '/v2/pods/::status'
 

@@ -1,6 +1,6 @@
 // Apps and pods whose next instance Marathon has not started yet.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 
 const id = z.object({ id: z.string() })
 const queue = z.object({

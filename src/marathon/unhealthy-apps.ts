@@ -1,6 +1,6 @@
 // Finds out whether apps and pods run as they should.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 import { pods } from './pods.ts'
 
 const app = z.object({

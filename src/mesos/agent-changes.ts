@@ -1,8 +1,8 @@
 // Finds changed attributes and resources with which Mesos lets no agent start again.
 // Source: apache/mesos src/slave/compatibility.cpp and docs/attributes-resources.md.
 import { z } from 'zod'
-import { Failed } from '../errors.ts'
-import { jsonOf } from '../http.ts'
+import { Failed } from '../base/errors.ts'
+import { jsonOf } from '../http/service.ts'
 
 /** Far more than any agent has. */
 const mostCharacters = 16_384

@@ -1,6 +1,6 @@
 // Reads what agents offer, which decides what can run there.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 
 const attribute = z.union([z.string(), z.number()]).transform(String)
 const amount = z.number().default(0)

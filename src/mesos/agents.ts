@@ -1,7 +1,7 @@
 // The agents that the leading master lists: where they are, how they stand, and how much of them is in use. Read-only.
 import { z } from 'zod'
 import type { AgentStanding } from '../cluster/agent-standing.ts'
-import { askBigJson, askJson, type Service } from '../http.ts'
+import { askBigJson, askJson, type Service } from '../http/service.ts'
 import { registryOf } from './registry.ts'
 
 export const agentPort = 5051

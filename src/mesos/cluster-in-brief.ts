@@ -1,6 +1,6 @@
 // The cluster in brief, by the small answers of the leading master: what agents have and use, frameworks, and their roles.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 
 const amounts = z.object({ cpus: z.number().default(0), mem: z.number().default(0), disk: z.number().default(0) })
 const summary = z.object({

@@ -1,6 +1,6 @@
 // Drains an agent, keeps new tasks away from it, and lets them start there again. Since Mesos 1.9.
 // Source: apache/mesos include/mesos/v1/master/master.proto; the answers are recorded in test/fixtures/mesos/recorded/drain.
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import { operatorCall } from './operator-call.ts'
 
 /** The first version that knows these calls. */

@@ -1,6 +1,6 @@
 // The frameworks that the leading master knows, and those it remembers. Read-only.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 
 const framework = z.object({
   id: z.string(),

@@ -1,6 +1,6 @@
 // Frees what is reserved on an agent: first its persistent volumes, then the reservations.
 // Source: apache/mesos docs/operator-http-api.md, DESTROY_VOLUMES and UNRESERVE_RESOURCES.
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import { operatorCall } from './operator-call.ts'
 import type { Resource } from './reservations.ts'
 

@@ -1,5 +1,5 @@
 // Marks an agent gone for good. If it comes back, Mesos kills its tasks.
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import { operatorCall } from './operator-call.ts'
 
 /** The first version that knows this call (apache/mesos docs/operator-http-api.md, MARK_AGENT_GONE). */

@@ -1,6 +1,6 @@
 // Reads the metrics and flags of a Mesos master.
 import { z } from 'zod'
-import { askJson, type Service } from '../http.ts'
+import { askJson, type Service } from '../http/service.ts'
 
 const metrics = z.record(z.string(), z.number())
 export type Metrics = z.output<typeof metrics>

@@ -1,6 +1,6 @@
 // Reads the state of a Mesos master, its agents and its leader. Changes nothing.
 import { z } from 'zod'
-import { askBigJson, askJson, readJson, type Service, type ServiceAnswer } from '../http.ts'
+import { askBigJson, askJson, readJson, type Service, type ServiceAnswer } from '../http/service.ts'
 import { masterMetrics } from './master-metrics.ts'
 
 export const masterPort = 5050

@@ -1,5 +1,5 @@
 // Calls of Mesos' operator API that change something.
-import { type Service, UnexpectedAnswer } from '../http.ts'
+import { type Service, UnexpectedAnswer } from '../http/service.ts'
 
 const path = '/api/v1'
 

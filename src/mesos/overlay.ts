@@ -1,6 +1,6 @@
 // Asks the leading master which subnets agents have in overlay networks.
 import { z } from 'zod'
-import { readJson, type Service } from '../http.ts'
+import { readJson, type Service } from '../http/service.ts'
 
 const path = '/overlay-master/state'
 const state = z.object({

@@ -1,6 +1,6 @@
 // Reads the Mesos registry, live or from a backup.
 import { type RegistrySummary, registry, summaryOf } from '../formats/replicated-log/registry.ts'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 
 /** `{}` on a master that does not lead. */
 const registryPath = '/registrar(1)/registry'

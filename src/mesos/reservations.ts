@@ -1,6 +1,6 @@
 // What is reserved on the agents at runtime, persistent volumes included. Read-only.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 
 /** As Mesos lists it, with every field: it wants the same back when it is to be freed. */
 const resource = z.looseObject({

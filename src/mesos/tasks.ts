@@ -1,6 +1,6 @@
 // The tasks that the leading master lists, with their agents and frameworks. Read-only.
 import { z } from 'zod'
-import { askBigJson, type Service } from '../http.ts'
+import { askBigJson, type Service } from '../http/service.ts'
 
 const answer = z.object({
   frameworks: z.array(

@@ -1,6 +1,6 @@
 // Compares jobs and schedules, without what Metronome adds to them.
 // Source: dcos/metronome api/v1/models/package.scala.
-import { type Defaults, digestOf, isObject, type Json, sameJson } from '../same-json.ts'
+import { type Defaults, digestOf, isObject, type Json, sameJson } from '../base/same-json.ts'
 import type { Job } from './metronome.ts'
 
 type Fields = Readonly<Record<string, Json>>

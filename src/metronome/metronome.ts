@@ -1,7 +1,7 @@
 // Reads, changes and removes Metronome's jobs, and finds its leader.
 import { z } from 'zod'
-import { askBigJson, readJson, type Service } from '../http.ts'
-import { refusal } from '../refusal.ts'
+import { refusal } from '../http/refusal.ts'
+import { askBigJson, readJson, type Service } from '../http/service.ts'
 
 /** On a master. Later releases of DC/OS use the second one (dcos/dcos). */
 export const metronomePorts = [9000, 9090] as const

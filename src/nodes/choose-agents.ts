@@ -1,6 +1,7 @@
 // Which agents somebody wants to drain or activate.
+
+import { refused } from '../base/errors.ts'
 import { restartOn } from '../dcos/units.ts'
-import { refused } from '../errors.ts'
 import { drainsSince } from '../mesos/drain.ts'
 import { isOlder, masterVersion } from '../mesos/master.ts'
 import { discoverAgents, leadingMaster } from '../survey/mesos-leader.ts'

@@ -1,6 +1,7 @@
 // Which nodes somebody means: by name, by address, or all masters or agents.
+
+import { refused, wrongUsage } from '../base/errors.ts'
 import { isAddress } from '../cluster/node-name.ts'
-import { refused, wrongUsage } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { discoverAgents, nameOfAgent } from '../survey/mesos-leader.ts'
 import { masterNames, type World } from '../world/world.ts'

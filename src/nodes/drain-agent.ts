@@ -1,9 +1,9 @@
 // Steps that drain, deactivate and activate an agent. Mesos keeps the request, so a second one does no harm.
 
+import { Failed } from '../base/errors.ts'
 import type { AgentStanding } from '../cluster/agent-standing.ts'
 import type { Performer } from '../engine/ports.ts'
-import { Failed } from '../errors.ts'
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import { registeredAgents } from '../mesos/agents.ts'
 import { deactivate, drain, reactivate } from '../mesos/drain.ts'
 import type { ActionOf } from '../plan/actions.ts'

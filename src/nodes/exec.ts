@@ -1,6 +1,6 @@
 // Runs one command on many nodes side by side.
-import { because } from '../errors.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
+import { because } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { World } from '../world/world.ts'
 

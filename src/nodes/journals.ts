@@ -1,6 +1,6 @@
 // Reads a unit's journal on many nodes, merged by time; asks again and again if it is to be followed.
-import { because } from '../errors.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
+import { because } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { World } from '../world/world.ts'
 import { type JournalEntry, mostEntries, type Read, readNodeJournal, sinceSeconds } from './journal.ts'

@@ -1,7 +1,8 @@
 // How each agent stands: what Mesos lists, and those that should be there and are not.
+
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { compareNames } from '../cluster/ranks.ts'
 import { inMaintenance } from '../mesos/agents.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { NodeName } from '../plan/types.ts'
 import { discoverAgents, leadingMesos, type NamedAgent, nameOfAgent } from '../survey/mesos-leader.ts'
 import { versionOn } from '../survey/node.ts'

@@ -1,5 +1,5 @@
 // How each master stands, whatever is wrong with the others.
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { leadsOf, marathonLeaderAddress } from '../survey/leaders.ts'
 import { healthOf } from '../survey/master-health.ts'

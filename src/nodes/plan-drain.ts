@@ -1,10 +1,10 @@
 // Plans `node drain` and `node activate`. Changes nothing.
 import { activateAgents, drainAgents } from '../../runbooks/drain.ts'
 import { liveApps } from '../apps/app-sources.ts'
+import { refused } from '../base/errors.ts'
 import { durationOf } from '../config/duration-flag.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { restartOn } from '../dcos/units.ts'
-import { refused } from '../errors.ts'
 import { listedTasks } from '../mesos/tasks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { leadingMesos } from '../survey/mesos-leader.ts'

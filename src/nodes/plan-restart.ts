@@ -1,10 +1,10 @@
 // Plans `node restart`: which nodes, in which order, and what is refused. Changes nothing.
 import { restart } from '../../runbooks/restart.ts'
+import { refused } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { finishAdvice } from '../dcos/interrupted-swap.ts'
 import { units } from '../dcos/units.ts'
-import { refused } from '../errors.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, NodeName } from '../plan/types.ts'
 import { whoLeads } from '../survey/leaders.ts'

@@ -1,6 +1,6 @@
 // Restarts the DC/OS services of one node, as a step that outlives the connection.
 
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import type { Does } from '../world/does.ts'
 import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../world/node-script.ts'
 

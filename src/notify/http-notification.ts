@@ -1,6 +1,6 @@
 // Sends one notification by HTTP. Errors never contain the URL, which may be secret.
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Secret } from '../secret.ts'
+import type { Secret } from '../base/secret.ts'
 
 export interface HttpNotification {
   readonly url: Secret

@@ -1,5 +1,5 @@
 // The JSON that webhooks receive. Chat services (Slack, Mattermost, Teams) show only `text`.
-import { codeBefore } from '../errors.ts'
+import { codeBefore } from '../base/errors.ts'
 import { type Begun, type Ended, type Moment, momentOf, secondsOf } from './night.ts'
 
 export function messageOf(night: Begun | Ended) {

@@ -1,5 +1,5 @@
 // Writes metrics of the latest backup for the node exporter's textfile collector. Pure.
-import { exitCodes } from '../errors.ts'
+import { exitCodes } from '../base/errors.ts'
 import { prometheusText } from '../formats/prometheus.ts'
 import { type Begun, type Ended, type GoodBackup, secondsOf } from './night.ts'
 

@@ -1,6 +1,6 @@
 // The result of one backup, as notifications describe it.
 import { z } from 'zod'
-import type { Code } from '../errors.ts'
+import type { Code } from '../base/errors.ts'
 
 export type Moment = 'start' | 'success' | 'failure' | 'skipped'
 

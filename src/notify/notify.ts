@@ -1,10 +1,10 @@
 // Notifies everyone listed in the cluster file about a backup.
 import { rm } from 'node:fs/promises'
+import { because } from '../base/errors.ts'
+import { Secret } from '../base/secret.ts'
 import type { AddressSource, ClusterFile, SecretSource } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
-import { because } from '../errors.ts'
 import { writeWhole } from '../files/whole-file.ts'
-import { Secret } from '../secret.ts'
 import { type HttpNotification, type Retries, sendHttp } from './http-notification.ts'
 import { messageOf, testMessage } from './message.ts'
 import { metricsText } from './metrics.ts'

@@ -1,6 +1,7 @@
 // Shows a run on a screen that is redrawn.
+
+import { because } from '../base/errors.ts'
 import type { TimedEvent } from '../engine/events.ts'
-import { because } from '../errors.ts'
 import { plainRenderer } from './plain-renderer.ts'
 import type { Renderer } from './renderer.ts'
 import { screenContent } from './rows.ts'

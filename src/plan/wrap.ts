@@ -1,5 +1,5 @@
 // Wraps text.
-import { withoutLineBreaks } from '../line-breaks.ts'
+import { withoutLineBreaks } from '../base/line-breaks.ts'
 
 /** Fits into change tickets, mails and narrow terminals. */
 export const textColumns = 80

@@ -1,10 +1,10 @@
 // Plans a prune, and shows which backups are kept or removed and why.
 import { prune } from '../../runbooks/prune.ts'
+import { DcosctlError } from '../base/errors.ts'
+import { mapParallel } from '../base/parallel.ts'
 import { table } from '../cli/table.ts'
 import { ageOf, parseDuration } from '../config/duration.ts'
-import { DcosctlError } from '../errors.ts'
 import { sayBytes } from '../output/bytes.ts'
-import { mapParallel } from '../parallel.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { notes } from '../plan/words.ts'
 import { backupFolder, keptByStore } from '../store/backup-folder.ts'

@@ -1,5 +1,5 @@
 // Finds out what a prune may remove.
-import { mapParallel } from '../parallel.ts'
+import { mapParallel } from '../base/parallel.ts'
 import type { RetentionRules } from '../plan/actions.ts'
 import { type Backups, type Cluster, type KnownManifests, listBackups } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'

@@ -1,6 +1,6 @@
 // Removes a backup: one that no rule keeps, after applying the rules again, or one that you have named.
 
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { backupFolder, deleteBackup, keptByStore, manifestFileDigest } from '../store/backup-folder.ts'
 import { readManifest } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'

@@ -1,8 +1,8 @@
 // Explains why a backup can't be restored, and suggests one that can.
 
 import { objectsFor, restorable } from '../backup/restorable.ts'
+import { DcosctlError } from '../base/errors.ts'
 import { toOperatorError } from '../cli/operator-error.ts'
-import { DcosctlError } from '../errors.ts'
 import type { MadeFrom } from '../plan/types.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { Manifest } from '../store/manifest.ts'

@@ -1,5 +1,5 @@
 // The options of `restore`, read from the command line.
-import { wrongUsage } from '../errors.ts'
+import { wrongUsage } from '../base/errors.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, RestoreMode } from '../plan/types.ts'
 import type { Manifest } from '../store/manifest.ts'

@@ -1,7 +1,7 @@
 // Plans a restore, from the command line or from a saved plan.
 import { resolve } from 'node:path'
+import { DcosctlError, wrongUsage } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
-import { DcosctlError, wrongUsage } from '../errors.ts'
 import { toStderr } from '../output/terminal.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, MadeFrom, RestoreMode } from '../plan/types.ts'

@@ -1,5 +1,5 @@
 // Plans `restore --node`: one master gets its data from the others, without a backup.
-import { refused } from '../errors.ts'
+import { refused } from '../base/errors.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { type Only, type RestoreOptions, refuseOptions } from './options.ts'

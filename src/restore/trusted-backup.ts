@@ -1,7 +1,7 @@
 // Finds the backup to restore, and refuses it unless it can be trusted.
 
 import { readableBackup } from '../backup/find-backup.ts'
-import { DcosctlError } from '../errors.ts'
+import { DcosctlError } from '../base/errors.ts'
 import type { Acceptance } from '../plan/types.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { type Signed, saySigned, whoSigned } from '../store/signed.ts'

@@ -2,7 +2,7 @@
 
 import { fitsVersion } from '../backup/restorable.ts'
 import { versionsOfBackup } from '../backup/version-of-backup.ts'
-import { refused } from '../errors.ts'
+import { refused } from '../base/errors.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { askNode } from '../survey/node.ts'
 import { masterNames, type World } from '../world/world.ts'

@@ -1,11 +1,11 @@
 // Abandons backups of this workstation that crashed while a service was stopped.
 
+import { because, Failed } from '../base/errors.ts'
 import { whoDecides } from '../cli/whoami.ts'
 import { openJournal } from '../engine/journal-file.ts'
 import { listRuns, runsFolder } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
-import { because, Failed } from '../errors.ts'
 import { processAlive } from '../lock/process-alive.ts'
 import { Claimed, NoClaim } from '../lock/zookeeper/errors.ts'
 import type { World } from '../world/world.ts'

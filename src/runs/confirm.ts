@@ -1,7 +1,7 @@
 // Asks you to type the cluster's name before a run changes anything.
 
+import { refused } from '../base/errors.ts'
 import { askPerson } from '../cli/ask-person.ts'
-import { refused } from '../errors.ts'
 import { toStderr } from '../output/terminal.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { planText } from '../plan/text.ts'

@@ -1,9 +1,9 @@
 // Refuses journals that others can write: they say what root does on every node.
 import { lstat, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { type DcosctlError, refused } from '../base/errors.ts'
 import { currentUser } from '../config/file-trust.ts'
 import { journalPath } from '../engine/journal-file.ts'
-import { type DcosctlError, refused } from '../errors.ts'
 
 /** Folders of dcosctl above the folder of a run: `dcosctl/<cluster>/runs`. */
 const foldersAbove = 3

@@ -1,10 +1,11 @@
 // Explains how a run ended: the state of the cluster, and what to type next.
+
+import { type Code, DcosctlError } from '../base/errors.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { compareNames } from '../cluster/ranks.ts'
 import type { RunOutcome, Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
-import { type Code, DcosctlError } from '../errors.ts'
 import { ranges } from '../plan/ranges.ts'
 import type { PartId } from '../plan/types.ts'
 import { sayDataInPlace } from '../restore/swap/outcome.ts'

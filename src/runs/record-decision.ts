@@ -1,5 +1,6 @@
 // Records an operator's decision about a paused run in its journal.
 
+import { refused } from '../base/errors.ts'
 import { whoDecides } from '../cli/whoami.ts'
 import type { RunEvent } from '../engine/events.ts'
 import { openJournal } from '../engine/journal-file.ts'
@@ -7,7 +8,6 @@ import { override, type Resolution, resolve } from '../engine/operator-decisions
 import { stepOf } from '../engine/plan-parts.ts'
 import { fold, type RunState } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
-import { refused } from '../errors.ts'
 import type { KnownRun } from './find-run.ts'
 
 export const overrideGate = (state: RunState, gate: string, reason: string): RunEvent =>

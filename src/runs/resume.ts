@@ -1,5 +1,6 @@
 // Continues a run: resumes, adopts or abandons it.
 
+import { because, refused } from '../base/errors.ts'
 import { whoDecides } from '../cli/whoami.ts'
 import { abandon, resume } from '../engine/engine.ts'
 import type { RunEvent, RunOutcome } from '../engine/events.ts'
@@ -7,7 +8,6 @@ import { type JournalFile, openJournal, readJournal, salvageJournal } from '../e
 import type { Ports } from '../engine/ports.ts'
 import { fold, type RunState } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
-import { because, refused } from '../errors.ts'
 import { type Again, again, type LockWithSession, lockBothAgain } from '../lock/both.ts'
 import { lookAtDisks } from '../lock/disks/look.ts'
 import { heldOn } from '../lock/disks/majority.ts'

@@ -1,6 +1,6 @@
 // Saves plans, and runs saved ones: makes them again from the same options, and compares.
 import { writeFile } from 'node:fs/promises'
-import { because, hasCode, refused, wrongUsage } from '../errors.ts'
+import { because, hasCode, refused, wrongUsage } from '../base/errors.ts'
 import { readSmallFile } from '../files/small-file.ts'
 import { toStderr } from '../output/terminal.ts'
 import { limitDeletions, planDifferences } from '../plan/compare.ts'

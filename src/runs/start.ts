@@ -1,12 +1,12 @@
 // Starts a run: creates its journal, takes the lock, and starts the engine.
 import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
+import { because, DcosctlError, refused } from '../base/errors.ts'
 import { execute } from '../engine/engine.ts'
 import { JournalUnwritable } from '../engine/errors.ts'
 import { createJournal } from '../engine/journal-file.ts'
 import { newRunName, runFolder, runsFolder } from '../engine/runs.ts'
 import { systemClock } from '../engine/system-clock.ts'
-import { because, DcosctlError, refused } from '../errors.ts'
 import { type AcquiredLock, lockForChanges, lockForReading, lockOnDisks, noLock } from '../lock/acquire.ts'
 import { type LockWithSession, lockBoth } from '../lock/both.ts'
 import { openLockSession } from '../lock/session.ts'

@@ -1,6 +1,7 @@
 // Names the run that holds the lock if a list of runs lacks it.
+
+import { because } from '../base/errors.ts'
 import type { ListedRun } from '../engine/runs.ts'
-import { because } from '../errors.ts'
 import { lockAdvice, workstationFor } from '../lock/advice.ts'
 import { type LockHeld, lockHeld, sayLock } from '../lock/held.ts'
 import { points, textColumns, wrap } from '../plan/wrap.ts'

@@ -1,7 +1,7 @@
 // Waits for another active run, or skips the backup, if you asked for that.
 import { setTimeout as pause } from 'node:timers/promises'
+import { DcosctlError, Failed } from '../base/errors.ts'
 import { sayDuration } from '../config/duration.ts'
-import { DcosctlError, Failed } from '../errors.ts'
 import { busyRun } from '../lock/explain-outage.ts'
 import { refuseWhileBusy } from '../lock/session.ts'
 import { Busy, Claimed } from '../lock/zookeeper/errors.ts'

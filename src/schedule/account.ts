@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { userInfo } from 'node:os'
 import { promisify } from 'node:util'
-import { hasCode, wrongUsage } from '../errors.ts'
+import { hasCode, wrongUsage } from '../base/errors.ts'
 
 export interface Account {
   readonly name: string

@@ -1,7 +1,7 @@
 // Installs a schedule, after showing it, testing it and asking you.
 import { existsSync } from 'node:fs'
 import { diff } from 'node:util'
-import { refused } from '../errors.ts'
+import { refused } from '../base/errors.ts'
 import { confirm } from '../runs/confirm.ts'
 import type { Account } from './account.ts'
 import { type ScheduleFile, unitName } from './files.ts'

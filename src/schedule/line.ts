@@ -1,5 +1,5 @@
 // Quotes the command of a schedule for crontabs and systemd units. Pure.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 
 export interface ScheduledLine {
   readonly launcher: string

@@ -1,9 +1,9 @@
 // Makes a schedule from flags and the cluster file.
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { wrongUsage } from '../base/errors.ts'
 import { durationOf } from '../config/duration-flag.ts'
 import type { ClusterFile } from '../config/schema.ts'
-import { wrongUsage } from '../errors.ts'
 import { InvalidCronExpression, parseCron } from '../formats/cron-expression.ts'
 import type { Account } from './account.ts'
 import { type Schedule, type ScheduleFile, scheduleFiles } from './files.ts'

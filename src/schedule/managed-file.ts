@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { z } from 'zod'
-import { ifThere } from '../errors.ts'
+import { ifThere } from '../base/errors.ts'
 
 /** For `show` and `remove`; stored in the file's second line. */
 const facts = z.strictObject({

@@ -1,7 +1,7 @@
 // Tries a schedule's command with --plan, as its user and in cron's environment.
 import { spawn } from 'node:child_process'
 import { userInfo } from 'node:os'
-import { DcosctlError, exitCodes } from '../errors.ts'
+import { DcosctlError, exitCodes } from '../base/errors.ts'
 import type { Account } from './account.ts'
 import type { Schedule } from './files.ts'
 import { shellLine, wordsOf } from './line.ts'

@@ -1,7 +1,7 @@
 // Removes a schedule, but only files that dcosctl wrote.
 import { rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { refused } from '../errors.ts'
+import { refused } from '../base/errors.ts'
 import { syncFolder } from '../files/whole-file.ts'
 import { confirm } from '../runs/confirm.ts'
 import { unitName } from './files.ts'

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
-import { DcosctlError } from '../errors.ts'
+import { DcosctlError } from '../base/errors.ts'
 
 /** sd_booted(3). */
 export const runsSystemd = (): boolean => existsSync('/run/systemd/system')

@@ -2,8 +2,8 @@
 
 import { basename, dirname } from 'node:path/posix'
 import type { Duplex, Readable } from 'node:stream'
-import type { ServiceAnswer } from '../http.ts'
-import type { Secret } from '../secret.ts'
+import type { Secret } from '../base/secret.ts'
+import type { ServiceAnswer } from '../http/service.ts'
 import type { SshConnection } from './connection.ts'
 import { ForwardingRefused, TooMuchOutput } from './errors.ts'
 import type { Host, HttpRequest, RunAs, RunOptions, ScriptResult, StreamOptions } from './host.ts'

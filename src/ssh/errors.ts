@@ -1,6 +1,6 @@
 // The errors of SSH connections, a class for each kind. None contains a secret.
-import { DcosctlError, type Ending } from '../errors.ts'
-import { joinLines } from '../line-breaks.ts'
+import { DcosctlError, type Ending } from '../base/errors.ts'
+import { joinLines } from '../base/line-breaks.ts'
 import type { RunningStep } from './step-state.ts'
 
 /** `node` is its name, or its address if it has no name yet. */

@@ -1,7 +1,7 @@
 // The interface of a node: run scripts, stream, connect, HTTP, and write files.
 
 import type { Duplex, Readable } from 'node:stream'
-import type { ServiceAnswer } from '../http.ts'
+import type { ServiceAnswer } from '../http/service.ts'
 import type { ServiceData } from './other-user.ts'
 
 /**

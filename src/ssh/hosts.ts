@@ -1,5 +1,5 @@
 // Shares one SSH connection per node, and closes idle ones.
-import type { Secret } from '../secret.ts'
+import type { Secret } from '../base/secret.ts'
 import { ConnectedHost } from './connected-host.ts'
 import type { SshConnection } from './connection.ts'
 import { dial, type Keepalive, type SshTarget } from './dial.ts'

@@ -2,8 +2,8 @@
 
 import { request } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { Failed } from '../errors.ts'
-import type { ServiceAnswer } from '../http.ts'
+import { Failed } from '../base/errors.ts'
+import type { ServiceAnswer } from '../http/service.ts'
 import { SshConnectionLost, StrangeAnswer, TimeLimitPassed, TooMuchOutput } from './errors.ts'
 import type { HttpRequest } from './host.ts'
 

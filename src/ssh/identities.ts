@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import ssh2, { type IdentityCallback, type ParsedKey } from 'ssh2'
-import { Failed, hasCode, ifThere } from '../errors.ts'
+import { Failed, hasCode, ifThere } from '../base/errors.ts'
 
 export interface Identity {
   readonly file: string

@@ -1,7 +1,7 @@
 // Reads known_hosts files (sshd(8)), and verifies host keys.
 
 import { createHmac } from 'node:crypto'
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 
 export interface KnownKey {
   readonly marker: 'none' | 'revoked' | 'cert-authority'

@@ -1,7 +1,7 @@
 // Runs a step on a node so that it survives a lost connection.
 import { StringDecoder } from 'node:string_decoder'
 import { setTimeout as wait } from 'node:timers/promises'
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import {
   Fenced,
   LoginRefused,

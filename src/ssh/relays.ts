@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { ClientChannel } from 'ssh2'
-import { withTimeLimit } from '../time-limit.ts'
+import { withTimeLimit } from '../base/time-limit.ts'
 import type { Limits, SshConnection } from './connection.ts'
 import { endOfOutput, ForwardingRefused, nothingListens, Unreachable } from './errors.ts'
 import { unframer } from './framing.ts'

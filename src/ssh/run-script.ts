@@ -1,7 +1,7 @@
 // Runs one script over SSH: starts it, streams its output, and reports its exit.
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
-import type { Secret } from '../secret.ts'
+import type { Secret } from '../base/secret.ts'
 import type { Limits, SshConnection } from './connection.ts'
 import { endOfOutput, type NodeError, ScriptFailed, StrangeAnswer } from './errors.ts'
 import { commandLine, payload, type Sudo, unframer } from './framing.ts'

@@ -1,7 +1,7 @@
 // Reads a server's host keys without logging in, for `init`.
 
 import ssh2 from 'ssh2'
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { fingerprint } from '../formats/ssh-key.ts'
 import { ciphers, hostKeyAlgorithms, hostKeyTypes } from './dial.ts'
 import { Unreachable } from './errors.ts'

@@ -1,7 +1,7 @@
 // Reads the settings for a host from ~/.ssh/config, and refuses what dcosctl can't do.
 
 import SSHConfig, { glob, type Line, LineType } from 'ssh-config'
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 
 export interface HostSettings {
   readonly hostName?: string

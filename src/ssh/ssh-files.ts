@@ -1,7 +1,7 @@
 // Reads the files of SSH only once, however many nodes there are.
 import { globSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { ifThere } from '../errors.ts'
+import { ifThere } from '../base/errors.ts'
 import { readSmallFile } from '../files/small-file.ts'
 import { expandTilde, type Identity, readIdentity } from './identities.ts'
 import { type KnownKey, parseKnownHosts } from './known-hosts.ts'

@@ -1,5 +1,5 @@
 // Names the folder and the unit of a step on its node.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 
 export interface StepName {
   readonly run: string

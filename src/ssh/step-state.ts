@@ -1,5 +1,5 @@
 // Interprets a node's answer about a step. If in doubt, the step is `lost`.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { unescapeName } from './step-name.ts'
 
 export type StepState =

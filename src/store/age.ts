@@ -1,7 +1,7 @@
 // Encrypts objects for age recipients, and decrypts them with an identity.
 import { ReadableStream } from 'node:stream/web'
 import { Decrypter, Encrypter } from 'age-encryption'
-import type { Secret } from '../secret.ts'
+import type { Secret } from '../base/secret.ts'
 import type { Encryption } from './backup-writer.ts'
 import { type Decrypt, WrongIdentity } from './open-object.ts'
 

@@ -1,6 +1,6 @@
 // Removes the folder of a backup, and says how long the store keeps it.
-import { ifThere } from '../errors.ts'
-import { mapParallel } from '../parallel.ts'
+import { ifThere } from '../base/errors.ts'
+import { mapParallel } from '../base/parallel.ts'
 import type { Cluster } from './backups.ts'
 import { gathered, measure } from './bytes.ts'
 import { manifestName } from './manifest.ts'

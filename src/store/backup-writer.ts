@@ -1,5 +1,5 @@
 // Writes a backup: objects first, the manifest last. Without it there is no backup.
-import { Failed, ifThere } from '../errors.ts'
+import { Failed, ifThere } from '../base/errors.ts'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
 import { backupFolder, deleteFolder, refuseFinished } from './backup-folder.ts'
 import { collected, measure, measured, once, sha256 } from './bytes.ts'

@@ -1,6 +1,6 @@
 // Lists the backups in a store and reads their manifests.
 
-import { mapParallel } from '../parallel.ts'
+import { mapParallel } from '../base/parallel.ts'
 import { collected } from './bytes.ts'
 import { isBackupId, largestManifest, type Manifest, ManifestError, manifestName, parseManifest } from './manifest.ts'
 import { isNotFound, type Store } from './store.ts'

@@ -1,7 +1,7 @@
 // What a manifest says of the content of each object, by kind. Numbers beyond 2^53 are hex strings.
 import { z } from 'zod'
+import type { Json } from '../base/same-json.ts'
 import { objectKinds } from '../plan/backup-objects.ts'
-import type { Json } from '../same-json.ts'
 
 const known: ReadonlySet<unknown> = new Set(objectKinds.map(({ kind }) => kind))
 

@@ -1,5 +1,5 @@
 // Explains file system errors of a directory store.
-import { hasCode } from '../errors.ts'
+import { hasCode } from '../base/errors.ts'
 import { StoreError } from './store.ts'
 
 /** @param what what failed, e.g. `can't write a/b` */

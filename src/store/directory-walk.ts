@@ -2,7 +2,7 @@
 import type { Dirent } from 'node:fs'
 import { lstat, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ifThere } from '../errors.ts'
+import { ifThere } from '../base/errors.ts'
 import type { Listed } from './store.ts'
 
 type Told = <T>(what: string, work: () => Promise<T>) => Promise<T>

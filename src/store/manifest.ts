@@ -1,9 +1,9 @@
 // The manifest: describes a backup in one JSON file that ends with its own digest.
 
 import { z } from 'zod'
-import { Failed } from '../errors.ts'
-import { withoutLineBreaks } from '../line-breaks.ts'
-import { inOrder } from '../same-json.ts'
+import { Failed } from '../base/errors.ts'
+import { withoutLineBreaks } from '../base/line-breaks.ts'
+import { inOrder } from '../base/same-json.ts'
 import { sha256 } from './bytes.ts'
 import { type Content, type ContentOf, content } from './content.ts'
 

@@ -1,6 +1,6 @@
 // Finds shares that should be mounted on this host but are not.
 import { readFile } from 'node:fs/promises'
-import { ifThere } from '../errors.ts'
+import { ifThere } from '../base/errors.ts'
 
 export interface Mounts {
   /** Mount points of `/etc/fstab`. */

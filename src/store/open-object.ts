@@ -1,5 +1,5 @@
 // Reads, decrypts and decompresses one object of a backup, and verifies its digests.
-import { because, Failed } from '../errors.ts'
+import { because, Failed } from '../base/errors.ts'
 import { limited, measured } from './bytes.ts'
 import { decompressed } from './compress.ts'
 import type { BackupObject } from './manifest.ts'

@@ -1,6 +1,6 @@
 // The options of an S3 store, and the client that they configure.
 import type { S3Client, StorageClass } from '@aws-sdk/client-s3'
-import type { Secret } from '../secret.ts'
+import type { Secret } from '../base/secret.ts'
 import { retrying, type S3Patience, usualPatience } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'
 import { StoreError } from './store.ts'

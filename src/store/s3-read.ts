@@ -2,7 +2,7 @@
 
 import { Readable } from 'node:stream'
 import type { GetObjectCommandOutput } from '@aws-sdk/client-s3'
-import { Failed, ifThere } from '../errors.ts'
+import { Failed, ifThere } from '../base/errors.ts'
 import type { ByteRange } from './store.ts'
 
 type Open = (headers: { readonly Range?: string; readonly IfMatch?: string }) => Promise<GetObjectCommandOutput>

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { CompletedPart, S3Client } from '@aws-sdk/client-s3'
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { inPieces } from './bytes.ts'
 import { facts } from './s3-errors.ts'
 import type { Creation, S3Limits, Sdk } from './s3-options.ts'

@@ -1,8 +1,8 @@
 // Checks who signed a backup, and whether you trust that key.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
+import { mapParallel } from '../base/parallel.ts'
 import { fingerprint, type PrivateSshKey, publicKeyText, verifierOf } from '../formats/ssh-key.ts'
 import { signingKey, sshSignature } from '../formats/ssh-signature.ts'
-import { mapParallel } from '../parallel.ts'
 import { collected } from './bytes.ts'
 import { type Manifest, manifestBytes, signatureName } from './manifest.ts'
 import { isNotFound, type Store } from './store.ts'

@@ -1,5 +1,5 @@
 // The interface of all stores. Directories and S3 pass the same suite of tests.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 
 /** The size and SHA-256 (lower-case hex) of an object. */
 export interface Stored {

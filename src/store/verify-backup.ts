@@ -1,6 +1,6 @@
 // Verifies that a backup is unchanged, and names every object that is not.
 
-import { mapParallel } from '../parallel.ts'
+import { mapParallel } from '../base/parallel.ts'
 import { readManifest } from './backups.ts'
 import { gathered, limited, measured } from './bytes.ts'
 import { decompressed } from './compress.ts'

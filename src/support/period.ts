@@ -1,6 +1,7 @@
 // Which time the logs are wanted for.
+
+import { wrongUsage } from '../base/errors.ts'
 import { parseDuration } from '../config/duration.ts'
-import { wrongUsage } from '../errors.ts'
 import type { Period } from './collect.ts'
 
 interface PeriodFlags {

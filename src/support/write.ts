@@ -1,8 +1,8 @@
 // Collects, shows what there is, and writes the archive.
 import { join } from 'node:path'
 import { Encrypter } from 'age-encryption'
+import { because, refused, wrongUsage } from '../base/errors.ts'
 import { askPerson } from '../cli/ask-person.ts'
-import { because, refused, wrongUsage } from '../errors.ts'
 import { writeWhole } from '../files/whole-file.ts'
 import { toStderr } from '../output/terminal.ts'
 import type { World } from '../world/world.ts'

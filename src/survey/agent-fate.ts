@@ -1,8 +1,9 @@
 // Finds out whether an unreachable agent can still come back.
+
+import { because } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { agentIdScript } from '../dcos/agent-id.ts'
-import { because } from '../errors.ts'
 import { registryOf } from '../mesos/registry.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { World } from '../world/world.ts'
 import { leadingMesos, nameOfAgent, readAgents } from './mesos-leader.ts'
 import type { AgentHost } from './unreachable-agents.ts'

@@ -1,7 +1,7 @@
 // Until when the certificate is valid that a port of a node presents.
 import { once } from 'node:events'
 import { connect } from 'node:tls'
-import { because, ifThere } from '../errors.ts'
+import { because, ifThere } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { PortClosed } from '../ssh/errors.ts'
 import type { World } from '../world/world.ts'

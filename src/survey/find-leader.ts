@@ -1,5 +1,5 @@
 // Asks all masters at once which one leads, without waiting for silent ones.
-import { because, Failed } from '../errors.ts'
+import { because, Failed } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { NoLeader, provesDown } from './outage.ts'

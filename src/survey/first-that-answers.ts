@@ -1,6 +1,6 @@
 // Asks one node after another until one answers.
 import { setTimeout as pause } from 'node:timers/promises'
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
 
 /** Milliseconds before the next node is asked too. One that is down is silent for much longer. */

@@ -1,9 +1,10 @@
 // Finds out what this cluster has to back up, and why the rest is missing.
+
+import { refused } from '../base/errors.ts'
 import type { Absent, Holdings, Leads, Optional } from '../cluster/facts.ts'
 import { byRank } from '../cluster/ranks.ts'
 import { genconfScript, hasNone, masterHoldsScript, readGenconf, readMasterHolds } from '../dcos/holdings.ts'
 import { units } from '../dcos/units.ts'
-import { refused } from '../errors.ts'
 import { sayBytes } from '../output/bytes.ts'
 import type { NodeName } from '../plan/types.ts'
 import { failureOf } from '../ssh/errors.ts'

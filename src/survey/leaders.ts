@@ -1,7 +1,7 @@
 // Asks every master which services it leads.
 
+import { Failed } from '../base/errors.ts'
 import type { Leads } from '../cluster/facts.ts'
-import { Failed } from '../errors.ts'
 import { addressOf, marathonInfo } from '../marathon/marathon.ts'
 import type { MasterHealth } from '../mesos/master.ts'
 import type { NodeName } from '../plan/types.ts'

@@ -1,7 +1,8 @@
 // Finds where the Mesos master of a node keeps its data.
+
+import { Failed } from '../base/errors.ts'
 import { mesosFolderFunction } from '../dcos/mesos-folders.ts'
 import { mesosMasterData } from '../dcos/service-data.ts'
-import { Failed } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { ServiceData } from '../ssh/other-user.ts'
 import type { World } from '../world/world.ts'

@@ -1,6 +1,6 @@
 // Finds the leading Mesos master and reads its list of agents.
 import { isAddress } from '../cluster/node-name.ts'
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import { type MesosAgent, registeredAgents } from '../mesos/agents.ts'
 import type { NodeName } from '../plan/types.ts'
 import { plainName } from '../plan/values.ts'

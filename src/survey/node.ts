@@ -1,6 +1,7 @@
 // Asks a node over SSH: by any script, or for its version, role and identity.
+
+import { Failed, refused } from '../base/errors.ts'
 import { type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
-import { Failed, refused } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { failureOf } from '../ssh/errors.ts'
 import type { RunOptions } from '../ssh/host.ts'

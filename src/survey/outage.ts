@@ -1,6 +1,6 @@
 // Tells errors apart: what may pass by itself, such as a restart, and what is surely down.
-import { DcosctlError } from '../errors.ts'
-import { UnexpectedAnswer } from '../http.ts'
+import { DcosctlError } from '../base/errors.ts'
+import { UnexpectedAnswer } from '../http/service.ts'
 import { PortClosed, SshConnectionLost, TimeLimitPassed, Unreachable } from '../ssh/errors.ts'
 import { ConnectionLost, NoServer, SessionExpired } from '../zookeeper/session/errors.ts'
 import { ZooKeeperDown } from './zookeeper-server.ts'

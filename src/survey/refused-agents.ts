@@ -1,12 +1,13 @@
 // Agents that run and are refused by Mesos: marked gone by somebody, or with other attributes than before.
+
+import { Failed } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
+import { withTimeLimit } from '../base/time-limit.ts'
 import { isAddress } from '../cluster/node-name.ts'
 import { agentRefusalScript, readAgentOnDisk, setBack } from '../dcos/agent-refusal.ts'
-import { Failed } from '../errors.ts'
 import { registryOf } from '../mesos/registry.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { NodeName } from '../plan/types.ts'
 import { plainName } from '../plan/values.ts'
-import { withTimeLimit } from '../time-limit.ts'
 import type { World } from '../world/world.ts'
 import { leadingMesos } from './mesos-leader.ts'
 import { askAsRoot } from './node.ts'

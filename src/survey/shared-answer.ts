@@ -1,5 +1,5 @@
 // Shares the answer of a Mesos or Marathon between all who ask at once, or soon after.
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import type { NodeName } from '../plan/types.ts'
 import { serviceOn, type World } from '../world/world.ts'
 

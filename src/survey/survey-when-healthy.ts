@@ -1,7 +1,8 @@
 // Surveys the cluster, and waits for services that were just started.
+
+import { because, DcosctlError } from '../base/errors.ts'
+import { pollUntil } from '../base/poll.ts'
 import type { Facts } from '../cluster/facts.ts'
-import { because, DcosctlError } from '../errors.ts'
-import { pollUntil } from '../poll.ts'
 import type { World } from '../world/world.ts'
 import { isOutage } from './outage.ts'
 import { survey } from './survey.ts'

@@ -1,10 +1,10 @@
 // Collects the facts for a plan: versions, leaders, agents and apps. Read-only.
 
+import { withoutLineBreaks } from '../base/line-breaks.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import type { AgentFacts, Facts, Leads, MasterFacts } from '../cluster/facts.ts'
 import { compareNames } from '../cluster/ranks.ts'
-import { withoutLineBreaks } from '../line-breaks.ts'
 import { type App, apps } from '../marathon/marathon.ts'
-import { mapParallel, nodesAtOnce } from '../parallel.ts'
 import type { AppBaseline } from '../plan/checks.ts'
 import type { NodeName } from '../plan/types.ts'
 import { masterNames, type World } from '../world/world.ts'

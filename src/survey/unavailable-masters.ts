@@ -1,6 +1,7 @@
 // Finds masters that are down, so that a backup can do without them.
+
+import { because } from '../base/errors.ts'
 import type { UnavailableMaster } from '../cluster/unavailable-master.ts'
-import { because } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { healthOf } from './master-health.ts'

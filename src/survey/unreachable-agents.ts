@@ -1,12 +1,13 @@
 // Lists unreachable agents, their hosts, and whether those have new ids now.
+
+import { because, Failed } from '../base/errors.ts'
+import { withTimeLimit } from '../base/time-limit.ts'
 import { isAddress } from '../cluster/node-name.ts'
-import { because, Failed } from '../errors.ts'
 import type { LostAgent } from '../formats/replicated-log/registry.ts'
 import { registryOf } from '../mesos/registry.ts'
 import type { NodeName } from '../plan/types.ts'
 import { plainName } from '../plan/values.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
-import { withTimeLimit } from '../time-limit.ts'
 import type { World } from '../world/world.ts'
 import { hostsInBackups, hostsInJournals } from './agent-hosts.ts'
 import { leadingMesos, nameOfAgent, readAgents } from './mesos-leader.ts'

@@ -1,7 +1,7 @@
 // Surveys a cluster for a backup while Mesos or Marathon has no leader.
 
+import { ifThere } from '../base/errors.ts'
 import type { Holdings, Leads, MasterFacts } from '../cluster/facts.ts'
-import { ifThere } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { surveyHoldings } from './holdings.ts'

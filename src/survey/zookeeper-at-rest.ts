@@ -1,8 +1,9 @@
 // Reads the state of ZooKeeper from its files, for when there is no quorum.
+
+import { because, Failed } from '../base/errors.ts'
 import { compareForElection, isReadable, type MemberOnDisk } from '../cluster/member-on-disk.ts'
 import { majorityOf } from '../cluster/zookeeper-members.ts'
 import { zookeeperData } from '../dcos/service-data.ts'
-import { because, Failed } from '../errors.ts'
 import { dataFiles, higherZxid } from '../formats/zookeeper/choose-files.ts'
 import { logScript, memberScript } from '../formats/zookeeper/hot-copy.ts'
 import { lastRecordOf } from '../formats/zookeeper/last-record.ts'

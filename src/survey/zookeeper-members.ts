@@ -1,7 +1,7 @@
 // Asks all ZooKeeper servers for their state.
 
+import { because } from '../base/errors.ts'
 import { hasCaughtUp, type Member } from '../cluster/zookeeper-members.ts'
-import { because } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { World } from '../world/world.ts'
 import { leads } from '../zookeeper/session/four-letter.ts'

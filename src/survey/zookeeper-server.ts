@@ -1,6 +1,6 @@
 // Asks one master's ZooKeeper server for its state.
 import type { Duplex } from 'node:stream'
-import { because } from '../errors.ts'
+import { because } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { NodeError, PortClosed } from '../ssh/errors.ts'
 import { masterNames, notRunning, type World } from '../world/world.ts'

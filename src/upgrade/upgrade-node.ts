@@ -3,12 +3,12 @@
 // look at the version file; gates check the rest.
 
 import { setTimeout as wait } from 'node:timers/promises'
+import { Failed } from '../base/errors.ts'
 import { startServices, swapFunctions } from '../dcos/interrupted-swap.ts'
 import type { NodeStatus } from '../dcos/node.ts'
 import { beforeAgentUpgrade } from '../dcos/upgrade-script.ts'
 import { InDoubt } from '../engine/errors.ts'
 import type { StepContext } from '../engine/ports.ts'
-import { Failed } from '../errors.ts'
 import type { ActionOf, Role } from '../plan/actions.ts'
 import { quote } from '../ssh/quote.ts'
 import { nodeBase } from '../ssh/step-name.ts'

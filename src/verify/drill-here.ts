@@ -1,5 +1,5 @@
 // Starts the scratch ZooKeeper of a trial restore on this machine.
-import { because, refused } from '../errors.ts'
+import { because, refused } from '../base/errors.ts'
 import type { UnpackedFiles } from '../formats/zookeeper/unpack-files.ts'
 import { sayBytes } from '../output/bytes.ts'
 import type { DrillPlace } from './drill.ts'

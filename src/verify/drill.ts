@@ -1,6 +1,6 @@
 // Starts a scratch ZooKeeper from a backup and compares every znode.
 
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { inspect } from '../formats/zookeeper/inspect.ts'
 import type { ZookeeperOpened } from './open-zookeeper.ts'

@@ -1,7 +1,7 @@
 // Replays the ZooKeeper files of a backup and checks the manifest's claims.
 
 import { sayNote } from '../backup/objects/zookeeper-files.ts'
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import { checkSnapshot, plainSnapshot } from '../formats/zookeeper/check-snapshot.ts'
 import { dataFiles } from '../formats/zookeeper/choose-files.ts'
 import { hex } from '../formats/zookeeper/damage.ts'

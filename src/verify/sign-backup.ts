@@ -1,6 +1,6 @@
 // Signs a backup, if it is still the one that you confirmed.
 
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import type { ActionOf } from '../plan/actions.ts'
 import { backupFolder } from '../store/backup-folder.ts'
 import { readManifest } from '../store/backups.ts'

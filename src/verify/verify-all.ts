@@ -1,5 +1,5 @@
 // Finds out which backups were verified, and which to verify next.
-import { mapParallel } from '../parallel.ts'
+import { mapParallel } from '../base/parallel.ts'
 import { type Cluster, listBackups } from '../store/backups.ts'
 import type { Manifest } from '../store/manifest.ts'
 import type { Signer } from '../store/signed.ts'

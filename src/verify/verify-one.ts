@@ -1,7 +1,7 @@
 // Verifies one backup and saves the result in the store.
 import { decodeObject } from '../backup/objects/sources.ts'
+import { because, wrongUsage } from '../base/errors.ts'
 import { decrypterFor } from '../config/identity-file.ts'
-import { because, wrongUsage } from '../errors.ts'
 import { withScratchFolder } from '../files/scratch-folder.ts'
 import { readManifest } from '../store/backups.ts'
 import { hasKind, type Manifest } from '../store/manifest.ts'

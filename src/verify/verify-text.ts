@@ -1,7 +1,7 @@
 // Describes the result of a verification.
 
+import { DcosctlError } from '../base/errors.ts'
 import { table } from '../cli/table.ts'
-import { DcosctlError } from '../errors.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized, oneLine } from '../output/one-line.ts'

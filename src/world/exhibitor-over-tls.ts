@@ -1,6 +1,6 @@
 // Asks an Exhibitor that wants a client's certificate, with the one that lies on its master.
 import { askOverTlsScript, noCertificate } from '../dcos/exhibitor.ts'
-import type { ServiceAnswer } from '../http.ts'
+import type { ServiceAnswer } from '../http/service.ts'
 import { failureOf, SshConnectionLost, StrangeAnswer } from '../ssh/errors.ts'
 import type { Host } from '../ssh/host.ts'
 

@@ -1,7 +1,8 @@
 // A long script on a node: begun once, found again, and followed to its end through dropped connections.
+
+import { because } from '../base/errors.ts'
 import { InDoubt } from '../engine/errors.ts'
 import type { StepContext } from '../engine/ports.ts'
-import { because } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { describeRunningStep, Fenced, ScriptFailed, StepBusy } from '../ssh/errors.ts'
 import type { Host } from '../ssh/host.ts'

@@ -1,11 +1,11 @@
 // Opens the cluster file and its store, without loading SSH or ZooKeeper.
 import { hostname, userInfo } from 'node:os'
 import { join } from 'node:path'
+import { wrongUsage } from '../base/errors.ts'
 import { clusterFilePlaces, loadClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { openSigning, type Signing } from '../config/signing.ts'
 import { stateFolder } from '../engine/runs.ts'
-import { wrongUsage } from '../errors.ts'
 import { toStderr } from '../output/terminal.ts'
 import type { Store } from '../store/store.ts'
 

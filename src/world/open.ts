@@ -1,10 +1,10 @@
 // Makes the world of a cluster file: nodes and store. Commands use `lock/with-world.ts`.
 
+import { DcosctlError, refused } from '../base/errors.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { seconds } from '../config/time-limits.ts'
 import { identityProblems, nodeScript, readNode } from '../dcos/node.ts'
-import { DcosctlError, refused } from '../errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { Host, Hosts } from '../ssh/host.ts'
 import { defaultKeepalive, openHosts } from '../ssh/hosts.ts'

@@ -1,5 +1,5 @@
 // Refuses a store or a backup that is not the one that the plan names.
-import { Failed } from '../errors.ts'
+import { Failed } from '../base/errors.ts'
 import type { Store } from '../store/store.ts'
 import type { World } from './world.ts'
 

@@ -2,7 +2,7 @@
 import type { ClusterFile } from '../config/schema.ts'
 import type { Signing } from '../config/signing.ts'
 import { exhibitor } from '../dcos/exhibitor.ts'
-import type { Service } from '../http.ts'
+import type { Service } from '../http/service.ts'
 import { statsPort } from '../marathon/load-balancer.ts'
 import { marathonPort } from '../marathon/marathon.ts'
 import { agentPort } from '../mesos/agents.ts'

@@ -1,7 +1,7 @@
 // The bucket that backups are measured against, as the bench describes it to the processes that it times.
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { Secret } from '../../src/secret.ts'
+import { Secret } from '../../src/base/secret.ts'
 import { s3Store } from '../../src/store/s3.ts'
 import type { Store } from '../../src/store/store.ts'
 

@@ -1,5 +1,5 @@
 // Asks a check in a fake world. What it throws is a verdict, as it is where `dcosctl check` and gates ask.
-import { because } from '../../src/errors.ts'
+import { because } from '../../src/base/errors.ts'
 import type { Check } from '../../src/plan/checks.ts'
 import type { Verdict } from '../../src/plan/types.ts'
 import { checkers } from '../../src/runs/checks.ts'

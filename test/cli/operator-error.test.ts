@@ -1,8 +1,8 @@
 // What an operator reads of an error that a lower layer threw.
 import { expect, test } from 'vitest'
+import { Failed } from '../../src/base/errors.ts'
 import { errorText } from '../../src/cli/failure.ts'
 import { toOperatorError } from '../../src/cli/operator-error.ts'
-import { Failed } from '../../src/errors.ts'
 
 const read = (thrown: unknown) => errorText(toOperatorError(thrown), { colours: false })
 

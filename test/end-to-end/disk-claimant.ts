@@ -1,8 +1,8 @@
 // A process of its own that takes the claim on a lab's masters' disks and keeps it until it is killed: `node disk-claimant.ts RUN`, the cluster
 // file in DCOSCTL_CONFIG. Prints what it came to as JSON, then goes on.
 
+import { because } from '../../src/base/errors.ts'
 import { whoami } from '../../src/cli/whoami.ts'
-import { because } from '../../src/errors.ts'
 import { takeDiskClaim } from '../../src/lock/disks/claim.ts'
 import { withWorld } from '../../src/lock/with-world.ts'
 import { loadConfig } from '../../src/world/open-store.ts'

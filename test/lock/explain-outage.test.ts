@@ -1,7 +1,7 @@
 // What a command says that failed while an upgrade restarts masters.
 import { expect, test } from 'vitest'
+import { DcosctlError } from '../../src/base/errors.ts'
 import { toOperatorError } from '../../src/cli/operator-error.ts'
-import { DcosctlError } from '../../src/errors.ts'
 import { explainOutage } from '../../src/lock/explain-outage.ts'
 import { Busy } from '../../src/lock/zookeeper/errors.ts'
 import { PortClosed } from '../../src/ssh/errors.ts'

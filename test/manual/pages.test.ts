@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config, Parser } from '@oclif/core'
 import { describe, expect, test } from 'vitest'
-import { exitCodes } from '../../src/errors.ts'
+import { exitCodes } from '../../src/base/errors.ts'
 import { anchorsOf, codeSpans, commandLines, linksOf, page, pages, root } from './pages.ts'
 
 const config = await Config.load({ root })

@@ -2,8 +2,8 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'
+import { Secret } from '../../src/base/secret.ts'
 import { sendHttp } from '../../src/notify/http-notification.ts'
-import { Secret } from '../../src/secret.ts'
 
 const quick = { within: 10_000, pauses: [1, 1] }
 const token = 'T0KEN-in-the-path'

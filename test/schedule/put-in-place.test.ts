@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { DcosctlError } from '../../src/errors.ts'
+import { DcosctlError } from '../../src/base/errors.ts'
 import { putInPlace, type Timer } from '../../src/schedule/put-in-place.ts'
 import { scratch } from '../scratch.ts'
 

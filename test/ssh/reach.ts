@@ -1,7 +1,7 @@
 // Opens Hosts to servers of these tests, with known_hosts written for them and quick deadlines.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Secret } from '../../src/secret.ts'
+import type { Secret } from '../../src/base/secret.ts'
 import type { Keepalive } from '../../src/ssh/dial.ts'
 import type { Host, Hosts } from '../../src/ssh/host.ts'
 import { openHosts } from '../../src/ssh/hosts.ts'

@@ -1,5 +1,5 @@
 // Opens a store from plain data, so that a child process can open the same one.
-import { Secret } from '../../src/secret.ts'
+import { Secret } from '../../src/base/secret.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { s3Store } from '../../src/store/s3.ts'
 import type { S3Options } from '../../src/store/s3-options.ts'

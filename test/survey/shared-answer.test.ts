@@ -1,6 +1,6 @@
 // Answers are shared by those who ask at about the same time, but never across a step that changed the cluster.
 import { expect, test } from 'vitest'
-import type { Service } from '../../src/http.ts'
+import type { Service } from '../../src/http/service.ts'
 import { forgetSharedAnswers, sharedAnswer } from '../../src/survey/shared-answer.ts'
 import { fakeWorld } from '../fake-world.ts'
 

@@ -1,6 +1,6 @@
 // Breaks masters by chance, one or two at a time, and mends them again.
 import { setTimeout as pause } from 'node:timers/promises'
-import { because } from '../../src/errors.ts'
+import { because } from '../../src/base/errors.ts'
 import { mastersOf } from '../end-to-end/lab-cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import type { Dice } from './dice.ts'

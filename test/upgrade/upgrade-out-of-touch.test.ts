@@ -1,8 +1,8 @@
 // An upgrade whose node falls silent, or still works for a run that was abandoned: no second script may begin beside the first.
 import { describe, expect, test } from 'vitest'
+import { remedyOf } from '../../src/base/errors.ts'
 import { InDoubt } from '../../src/engine/errors.ts'
 import type { StepContext } from '../../src/engine/ports.ts'
-import { remedyOf } from '../../src/errors.ts'
 import { upgradeNode } from '../../src/upgrade/upgrade-node.ts'
 import { fakeWorld } from '../fake-world.ts'
 

@@ -1,8 +1,9 @@
 // Finds out why Marathon-LB can't serve two versions of an app side by side. Pure.
+
+import { isObject, type Json } from '../../base/same-json.ts'
 import type { AppOrPod } from '../../marathon/apps-in-groups.ts'
 import { definitionOf, instancesOf } from '../../marathon/definition.ts'
 import type { Definition } from '../../marathon/groups.ts'
-import { isObject, type Json } from '../../same-json.ts'
 import { labelOf } from './side-by-side.ts'
 
 const groupLabel = 'HAPROXY_DEPLOYMENT_GROUP'

@@ -1,7 +1,7 @@
 // Compares wanted apps and pods with those in Marathon.
 
 import type { ComparedApp } from '../../../runbooks/deploy-apps.ts'
-import { refused } from '../../errors.ts'
+import { refused } from '../../base/errors.ts'
 import type { AppOrPod } from '../../marathon/apps-in-groups.ts'
 import { differingFields, instancesOf, needsOf } from '../../marathon/definition.ts'
 import { versionOf } from './put-app.ts'

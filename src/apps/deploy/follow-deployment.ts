@@ -1,7 +1,7 @@
 // Follows a Marathon deployment, which continues without us, to its end.
 import { setTimeout as wait } from 'node:timers/promises'
+import { because, Failed } from '../../base/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import { because, Failed } from '../../errors.ts'
 import { deploymentsOf } from '../../marathon/apps.ts'
 import { deploymentProgress } from '../../marathon/unhealthy-apps.ts'
 import type { ActionOf } from '../../plan/actions.ts'

@@ -1,9 +1,9 @@
 // Checks that Marathon-LB sends traffic to an app, and none to another one any more.
 
+import { Failed } from '../../base/errors.ts'
 import type { Ask } from '../../checks/checker.ts'
 import { listSome } from '../../cluster/list-some.ts'
-import { Failed } from '../../errors.ts'
-import type { Service } from '../../http.ts'
+import type { Service } from '../../http/service.ts'
 import { runningTasks } from '../../marathon/apps.ts'
 import { type HaproxyServer, haproxyServers, hasOldConnections, isServerOf } from '../../marathon/load-balancer.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'

@@ -1,7 +1,7 @@
 // Deploys one app or pod, and waits until that has ended.
 
-import { Failed } from '../../errors.ts'
-import type { Service } from '../../http.ts'
+import { Failed } from '../../base/errors.ts'
+import type { Service } from '../../http/service.ts'
 import { currentDefinition, deploymentsOf, putDefinition, rollBackDeployment } from '../../marathon/apps.ts'
 import { definitionOf, differingFields, instancesOf } from '../../marathon/definition.ts'
 import type { Definition } from '../../marathon/groups.ts'

@@ -1,6 +1,6 @@
 // Removes one app or pod with its tasks, and waits until that has ended.
 
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { currentDefinition, deploymentsOf, removeDefinition } from '../../marathon/apps.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'
 import type { Does } from '../../world/does.ts'

@@ -1,6 +1,6 @@
 // Returns an app to a version that Marathon remembers.
 
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { currentDefinition, definitionAt, deploymentsOf, rollBackDeployment, setVersion } from '../../marathon/apps.ts'
 import { differingFields } from '../../marathon/definition.ts'
 import type { ActionOf } from '../../plan/actions.ts'

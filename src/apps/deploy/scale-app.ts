@@ -1,6 +1,6 @@
 // Changes how many instances of an app run, and nothing else.
 
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { currentDefinition, deploymentsOf, setInstances } from '../../marathon/apps.ts'
 import { instancesOf } from '../../marathon/definition.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'

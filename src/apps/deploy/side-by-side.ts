@@ -1,7 +1,8 @@
 // The definitions of two versions of an app that Marathon-LB serves side by side. Pure.
+
+import { isObject, type Json } from '../../base/same-json.ts'
 import { definitionOf, startedAtLabel } from '../../marathon/definition.ts'
 import type { Definition } from '../../marathon/groups.ts'
-import { isObject, type Json } from '../../same-json.ts'
 
 /** On the new version while it runs beside the old one: the version of the old one. */
 export const replacesLabel = 'DCOSCTL_REPLACES'

@@ -1,6 +1,6 @@
 // Starts the new version of an app beside the old one, as an app of its own.
 
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { currentDefinition, deploymentsOf, putDefinition } from '../../marathon/apps.ts'
 import { differingFields } from '../../marathon/definition.ts'
 import type { ActionOf } from '../../plan/actions.ts'

@@ -1,7 +1,7 @@
 // Reads the definition of an app from a backup or a file.
 
 import { readBackupJson } from '../../backup/read-backup-json.ts'
-import { Failed, wrongUsage } from '../../errors.ts'
+import { Failed, wrongUsage } from '../../base/errors.ts'
 import { readSmallFile } from '../../files/small-file.ts'
 import { type AppOrPod, appsAndPodsIn } from '../../marathon/apps-in-groups.ts'
 import { definition, group } from '../../marathon/groups.ts'

@@ -1,10 +1,10 @@
 // Runs `apps lint`.
 import { realpath, stat } from 'node:fs/promises'
+import { DcosctlError, wrongUsage } from '../../base/errors.ts'
+import { isAtLeast, type Severity } from '../../base/severity.ts'
 import { closest } from '../../cli/did-you-mean.ts'
-import { DcosctlError, wrongUsage } from '../../errors.ts'
 import { writeWhole } from '../../files/whole-file.ts'
 import { withWorld } from '../../lock/with-world.ts'
-import { isAtLeast, type Severity } from '../../severity.ts'
 import type { ConfigFlag } from '../../world/open-store.ts'
 import type { World } from '../../world/world.ts'
 import { applyFixes } from './fix.ts'

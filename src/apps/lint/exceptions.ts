@@ -1,6 +1,6 @@
 // Reads exceptions from the rules, each with a reason.
 import { z } from 'zod'
-import { wrongUsage } from '../../errors.ts'
+import { wrongUsage } from '../../base/errors.ts'
 import { locatedText } from '../../formats/located-text.ts'
 import { isWithin } from '../../marathon/apps-in-groups.ts'
 import { rules } from './rules/index.ts'

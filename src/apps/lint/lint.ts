@@ -1,8 +1,8 @@
 // Checks app definitions against the rules.
 
-import { wrongUsage } from '../../errors.ts'
+import { wrongUsage } from '../../base/errors.ts'
+import type { Severity } from '../../base/severity.ts'
 import { type LocatedText, sayPath } from '../../formats/located-text.ts'
-import type { Severity } from '../../severity.ts'
 import type { BrokenFile } from '../files.ts'
 import { LocatedValue } from '../located-value.ts'
 import type { Exceptions } from './exceptions.ts'

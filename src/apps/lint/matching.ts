@@ -1,6 +1,6 @@
 // Matches names with a regular expression from an app, which may have been written to take years.
 import { createContext, Script } from 'node:vm'
-import { hasCode } from '../../errors.ts'
+import { hasCode } from '../../base/errors.ts'
 import type { AgentOffers } from '../../mesos/agent-offers.ts'
 
 const longestMs = 300

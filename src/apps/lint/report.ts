@@ -1,10 +1,10 @@
 // Formats the findings of `apps lint`, for people or as SARIF.
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import type { Severity } from '../../base/severity.ts'
 import { table } from '../../cli/table.ts'
 import { counted } from '../../cluster/list-some.ts'
 import { paint } from '../../output/terminal.ts'
-import type { Severity } from '../../severity.ts'
 import type { LintFinding } from './lint.ts'
 import { explained } from './rules/index.ts'
 

@@ -1,6 +1,7 @@
 // Describes a rule. To add one, write it in `rules/` and list it in `rules/index.ts`.
+
+import type { Severity } from '../../base/severity.ts'
 import type { AgentOffers } from '../../mesos/agent-offers.ts'
-import type { Severity } from '../../severity.ts'
 import type { LocatedValue } from '../located-value.ts'
 import type { Fix } from './fix.ts'
 import type { Workload } from './workload.ts'

@@ -1,7 +1,7 @@
 // Reads what `apps lint` checks: files with their exceptions, or running apps.
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
-import { wrongUsage } from '../../errors.ts'
+import { wrongUsage } from '../../base/errors.ts'
 import { leadsOut } from '../../files/leads-out.ts'
 import { definitionOf } from '../../marathon/definition.ts'
 import { ownRole } from '../../marathon/marathon.ts'

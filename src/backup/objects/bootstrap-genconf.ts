@@ -1,5 +1,5 @@
 // Backs up the bootstrap host's genconf folder, which an installer needs to rebuild the cluster.
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { tarEntries } from '../../formats/tar.ts'
 import { switchUserFunctions } from '../../ssh/other-user.ts'
 import { quote } from '../../ssh/quote.ts'

@@ -2,7 +2,7 @@
 // One script on the node does it all, so the service comes back even if the connection is lost. A
 // timer on the node starts it if that script dies.
 
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { logCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
 import type { StoppedService } from '../../plan/actions.ts'

@@ -1,5 +1,5 @@
 // Describes replicated logs for the manifest.
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
 import type { ContentFields } from '../../store/content.ts'
 

@@ -1,7 +1,7 @@
 // Backs up the IAM database (users, groups, permissions) as SQL.
 
+import { Failed } from '../../base/errors.ts'
 import { backUpIam } from '../../dcos/programs.ts'
-import { Failed } from '../../errors.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { idleWithin, type OpenSource } from './source.ts'
 

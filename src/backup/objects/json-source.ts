@@ -1,7 +1,7 @@
 // Backs up the state of Mesos, Marathon and Metronome as the JSON of their APIs.
 
 import { z } from 'zod'
-import { readJson, type Service } from '../../http.ts'
+import { readJson, type Service } from '../../http/service.ts'
 import { appsAndPodsIn } from '../../marathon/apps-in-groups.ts'
 import { group, groupsPath } from '../../marathon/groups.ts'
 import { masterHealth } from '../../mesos/master.ts'

@@ -2,14 +2,14 @@
 // A standby that was down lacks what changed meanwhile until the next change, and votes all the same
 // (apache/mesos src/log/recover.cpp; seen on 1.11).
 import { Readable } from 'node:stream'
+import { because } from '../../base/errors.ts'
+import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { majorityOf } from '../../cluster/zookeeper-members.ts'
-import { because } from '../../errors.ts'
 import { decodeLogArchive, type LogName, largestArchive } from '../../formats/replicated-log/archive.ts'
 import { behindLeader, sayBehind } from '../../formats/replicated-log/compare-registries.ts'
 import { overlayVariable, summarizeOverlay } from '../../formats/replicated-log/overlay.ts'
 import { type RegistrySummary, registryVariable, summarizeRegistry } from '../../formats/replicated-log/registry.ts'
 import type { Replica } from '../../formats/replicated-log/replica.ts'
-import { withoutLineBreaks } from '../../line-breaks.ts'
 import { type AgentSubnets, overlaySubnets } from '../../mesos/overlay.ts'
 import { registryOf } from '../../mesos/registry.ts'
 import type { NodeName } from '../../plan/types.ts'

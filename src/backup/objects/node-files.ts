@@ -1,8 +1,8 @@
 // Backs up a master's own files: identity, roles, certificates, configuration.
 
+import { Failed } from '../../base/errors.ts'
 import { clusterIdFile, masterFiles, versionFile } from '../../dcos/master-files.ts'
 import { readVersion } from '../../dcos/node.ts'
-import { Failed } from '../../errors.ts'
 import { tarEntries } from '../../formats/tar.ts'
 import { switchUserFunctions } from '../../ssh/other-user.ts'
 import { nodeBase } from '../../ssh/step-name.ts'

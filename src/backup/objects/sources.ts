@@ -1,7 +1,7 @@
 // How each kind of object is read from the cluster, and decoded when it is read back from the store.
 
+import { Failed } from '../../base/errors.ts'
 import { parseClusterFile } from '../../config/load.ts'
-import { Failed } from '../../errors.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import { decodeZookeeperArchive } from '../../formats/zookeeper/decode-archive.ts'

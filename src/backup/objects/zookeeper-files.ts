@@ -2,8 +2,8 @@
 // Each copy is exact at a zxid, which the manifest names together with whether it was committed.
 
 import { setTimeout as wait } from 'node:timers/promises'
+import { Failed } from '../../base/errors.ts'
 import { zookeeperData } from '../../dcos/service-data.ts'
-import { Failed } from '../../errors.ts'
 import { lowerZxid } from '../../formats/zookeeper/choose-files.ts'
 import { hex, type Note } from '../../formats/zookeeper/damage.ts'
 import { type ArchiveOptions, decodeZookeeperArchive } from '../../formats/zookeeper/decode-archive.ts'

@@ -1,7 +1,8 @@
 // The checks that every upgrade waits for.
+
+import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
 import { compareVersions } from '../../checks/one-version.ts'
 import { exhibitor } from '../../dcos/exhibitor.ts'
-import { mapParallel, nodesAtOnce } from '../../parallel.ts'
 import type { Check } from '../../plan/checks.ts'
 import { versionOn } from '../../survey/node.ts'
 import { someAgents } from '../../survey/some-agents.ts'

@@ -1,6 +1,6 @@
 // The nodes' own machines: clock, memory, disks, and what their journals complain about.
 
-import { type Complaint, notMeasured } from '../../complaint.ts'
+import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { complainOfClock, complainOfDisks, freeSpace } from '../../dcos/host-complaints.ts'
 import type { NodeHost } from '../../dcos/node-host.ts'
 import { dcosData, zookeeperTransactions } from '../../dcos/service-data.ts'

@@ -1,7 +1,8 @@
 // How many masters there are, and whether Mesos agrees.
+
+import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { counted, listSome } from '../../cluster/list-some.ts'
 import { majorityOf } from '../../cluster/zookeeper-members.ts'
-import { type Complaint, notMeasured } from '../../complaint.ts'
 import { logOf } from '../../dcos/units.ts'
 import { type Metrics, overlayLogRecovered } from '../../mesos/master-metrics.ts'
 import type { NodeName } from '../../plan/types.ts'

@@ -1,6 +1,7 @@
 // Agents, as Mesos describes them: nobody logs in to ten thousand of them.
+
+import { notMeasured } from '../../base/complaint.ts'
 import { listSome } from '../../cluster/list-some.ts'
-import { notMeasured } from '../../complaint.ts'
 import type { AgentInBrief, Amounts } from '../../mesos/cluster-in-brief.ts'
 import { leaderOf, onAnswering } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'

@@ -1,6 +1,6 @@
 // Who can do harm without a login, default passwords, and certificates that expire. Nothing here tries to do harm.
 
-import { notMeasured } from '../../complaint.ts'
+import { notMeasured } from '../../base/complaint.ts'
 import { logOf } from '../../dcos/units.ts'
 import { onAnswering } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'

@@ -1,6 +1,7 @@
 // How the nodes are kept: packages, requirements, updates, services that get in the way, Docker, the IAM database.
+
+import { notMeasured } from '../../base/complaint.ts'
 import { counted, listSome } from '../../cluster/list-some.ts'
-import { notMeasured } from '../../complaint.ts'
 import { complainOfIam, complainOfPackages } from '../../dcos/host-complaints.ts'
 import { finishAdvice } from '../../dcos/interrupted-swap.ts'
 import type { NodeHost } from '../../dcos/node-host.ts'

@@ -1,6 +1,6 @@
 // Checks ZooKeeper's load: its metrics against their usual limits.
 
-import { notMeasured } from '../../complaint.ts'
+import { notMeasured } from '../../base/complaint.ts'
 import { logOf, units } from '../../dcos/units.ts'
 import type { Counters } from '../../zookeeper/session/four-letter.ts'
 import { onAnswering, valuesOf } from '../answers.ts'

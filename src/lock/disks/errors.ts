@@ -1,6 +1,7 @@
 // Errors of the lock on the masters' disks: who holds it, what to type.
+
+import { DcosctlError } from '../../base/errors.ts'
 import { majorityOf } from '../../cluster/zookeeper-members.ts'
-import { DcosctlError } from '../../errors.ts'
 import { Claimed } from '../zookeeper/errors.ts'
 import type { Disks } from './look.ts'
 import { isDriven, type OnDisk } from './majority.ts'

@@ -1,6 +1,6 @@
 // The format of claim.json on the masters' disks.
 import { z } from 'zod'
-import { DcosctlError } from '../../errors.ts'
+import { DcosctlError } from '../../base/errors.ts'
 import { claimed } from '../zookeeper/format.ts'
 
 const diskClaim = z.object({

@@ -1,5 +1,5 @@
 // Reads or changes the claims on all masters' disks at once.
-import { because } from '../../errors.ts'
+import { because } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { StrangeAnswer } from '../../ssh/errors.ts'
 import { outputOf } from '../../ssh/output-of.ts'

@@ -1,5 +1,5 @@
 // Errors of the lock on the cluster: who holds it, and what to type next.
-import { DcosctlError } from '../../errors.ts'
+import { DcosctlError } from '../../base/errors.ts'
 import type { ClaimNode, HolderNode, ReadingNode, Who } from './format.ts'
 
 const nameOf = ({ user, host, pid }: Who): string => `${user}@${host} (process ${pid})`

@@ -1,6 +1,6 @@
 // The format of dcosctl's own znodes: JSON that people can read.
 import { z } from 'zod'
-import { DcosctlError } from '../../errors.ts'
+import { DcosctlError } from '../../base/errors.ts'
 import { plainName, runName } from '../../plan/values.ts'
 
 /** `/dcosctl` belongs to dcosctl: it is never restored. */

@@ -1,7 +1,8 @@
 // Keeps the lock in ZooKeeper: proves regularly, and before each step, that it is ours.
+
+import { because } from '../../base/errors.ts'
 import { LockLost } from '../../engine/errors.ts'
 import type { Hold } from '../../engine/ports.ts'
-import { because } from '../../errors.ts'
 import type { SessionClock } from '../../zookeeper/session/clock.ts'
 import { BadVersion, ConnectionLost, NoNode } from '../../zookeeper/session/errors.ts'
 import type { MultiOp } from '../../zookeeper/session/requests.ts'

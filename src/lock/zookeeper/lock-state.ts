@@ -1,5 +1,5 @@
 // Reads who holds the lock, without changing anything.
-import { ifThere } from '../../errors.ts'
+import { ifThere } from '../../base/errors.ts'
 import { NoNode } from '../../zookeeper/session/errors.ts'
 import type { Stat } from '../../zookeeper/session/requests.ts'
 import type { Session } from '../../zookeeper/session/session.ts'

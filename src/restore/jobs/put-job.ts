@@ -1,6 +1,6 @@
 // Restores one Metronome job with its schedules, or deletes one that is not in the backup.
 
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import {
   isPartlyRestored,
   jobDifferences,

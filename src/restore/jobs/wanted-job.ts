@@ -1,7 +1,7 @@
 // Reads the Metronome jobs of a backup.
 
 import { readBackupJson } from '../../backup/read-backup-json.ts'
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { type Job, jobs } from '../../metronome/metronome.ts'
 import type { BackupSource } from '../../plan/actions.ts'
 import type { World } from '../../world/world.ts'

@@ -2,7 +2,7 @@
 // ACLs come last, because they may lock us out of what is below. Each change checks the version
 // that was compared, and each multi checks that this run still has the lock.
 
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { ActiveRequests } from '../../zookeeper/batch/active-requests.ts'
 import type { BatchClient } from '../../zookeeper/batch/client.ts'

@@ -1,7 +1,7 @@
 // Reads a subtree of ZooKeeper from a backup.
 
 import { type OpenedSource, openSource } from '../../backup/open-source.ts'
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import type { DataFiles } from '../../formats/zookeeper/data-files.ts'
 import { inspect } from '../../formats/zookeeper/inspect.ts'

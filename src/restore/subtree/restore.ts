@@ -1,5 +1,5 @@
 // Compares and applies, and starts again if somebody else writes there.
-import { because, Failed } from '../../errors.ts'
+import { because, Failed } from '../../base/errors.ts'
 import type { BatchClient } from '../../zookeeper/batch/client.ts'
 import { op, readAcl } from '../../zookeeper/batch/protocol.ts'
 import { aversionOf } from '../../zookeeper/batch/stat.ts'

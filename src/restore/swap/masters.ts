@@ -1,6 +1,7 @@
 // Runs the scripts of a swap on the masters.
+
+import { because, Failed } from '../../base/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import { because, Failed } from '../../errors.ts'
 import type { ReplacedData } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { endOfOutput, Fenced, ScriptFailed } from '../../ssh/errors.ts'

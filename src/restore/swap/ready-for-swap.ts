@@ -1,7 +1,7 @@
 // Checks that every master is ready for a swap: DC/OS version and free space.
 
+import { because } from '../../base/errors.ts'
 import type { Ask } from '../../checks/checker.ts'
-import { because } from '../../errors.ts'
 import { askNode } from '../../survey/node.ts'
 import type { World } from '../../world/world.ts'
 import { swapTargetOn } from './places.ts'

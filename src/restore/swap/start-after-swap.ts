@@ -1,7 +1,7 @@
 // Starts services after a swap, all with the new data or all with the old.
 
+import { because, Failed } from '../../base/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import { because, Failed } from '../../errors.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { disarmRestartTimer } from '../../ssh/restart-timer.ts'

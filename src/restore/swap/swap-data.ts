@@ -2,8 +2,8 @@
 // All are swapped and prepared first, then all get their mark. Before the first mark each master
 // puts its old data back by itself; after it, only the new data is right.
 
+import { Failed } from '../../base/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import { Failed } from '../../errors.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Does } from '../../world/does.ts'

@@ -1,7 +1,7 @@
 // Reads ZooKeeper's current tree from a copy of its files, to preview a restore.
 import { Readable } from 'node:stream'
 import { hotCopy } from '../../backup/objects/zookeeper-files.ts'
-import { because } from '../../errors.ts'
+import { because } from '../../base/errors.ts'
 import type { DataFiles } from '../../formats/zookeeper/data-files.ts'
 import { inspect } from '../../formats/zookeeper/inspect.ts'
 import type { DataTree } from '../../formats/zookeeper/large-state.ts'

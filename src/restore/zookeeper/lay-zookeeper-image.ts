@@ -1,8 +1,8 @@
 // Makes ZooKeeper data from a backup, and puts it beside the data of every master.
 
 import { openSource } from '../../backup/open-source.ts'
+import { Failed } from '../../base/errors.ts'
 import { zookeeperData } from '../../dcos/service-data.ts'
-import { Failed } from '../../errors.ts'
 import { higherZxid } from '../../formats/zookeeper/choose-files.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import { encodeImage, imageName, type OwnZnode } from '../../formats/zookeeper/image.ts'

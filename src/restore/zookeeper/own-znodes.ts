@@ -1,7 +1,7 @@
 // Puts the lock of the restoring run into the restored ZooKeeper data.
 
+import { Failed } from '../../base/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
-import { Failed } from '../../errors.ts'
 import type { OwnZnode } from '../../formats/zookeeper/image.ts'
 import { lookAtDisks } from '../../lock/disks/look.ts'
 import { claimsOn } from '../../lock/disks/majority.ts'

@@ -1,14 +1,14 @@
 // Plans to rebuild ZooKeeper on one master from the others.
 
 import { rebuildZookeeper } from '../../../runbooks/rebuild-zookeeper.ts'
+import { refused } from '../../base/errors.ts'
+import { pollUntil } from '../../base/poll.ts'
 import type { Member } from '../../cluster/zookeeper-members.ts'
 import { sayDuration } from '../../config/duration.ts'
 import { patienceOf } from '../../config/time-limits.ts'
 import { zookeeperData } from '../../dcos/service-data.ts'
-import { refused } from '../../errors.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { pollUntil } from '../../poll.ts'
 import { askNode } from '../../survey/node.ts'
 import { zookeeperMembers } from '../../survey/zookeeper-members.ts'
 import { serverCounters } from '../../survey/zookeeper-server.ts'

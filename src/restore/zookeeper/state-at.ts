@@ -1,6 +1,6 @@
 // Finds the state of a backup that `--at` means.
 
-import { refused } from '../../errors.ts'
+import { refused } from '../../base/errors.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import type { DataFiles } from '../../formats/zookeeper/data-files.ts'
 import { type Moments, momentsOf } from '../../formats/zookeeper/time-to-zxid.ts'

@@ -1,8 +1,8 @@
 // Finds the masters that can fill a ZooKeeper server, or explains what is wrong.
 
+import { refused } from '../../base/errors.ts'
 import { type Member, majorityOf, troubleWithout } from '../../cluster/zookeeper-members.ts'
 import { logsOf } from '../../dcos/units.ts'
-import { refused } from '../../errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 /** For clusters without a quorum. */

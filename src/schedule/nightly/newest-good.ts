@@ -1,13 +1,13 @@
 // Finds the newest good backup after a failed night.
 
+import { Failed } from '../../base/errors.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 import { ageOf } from '../../config/duration.ts'
 import type { ClusterFile } from '../../config/schema.ts'
-import { Failed } from '../../errors.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import type { GoodBackup } from '../../notify/night.ts'
 import type { Manifest } from '../../store/manifest.ts'
 import { newestBackup } from '../../survey/newest-backup.ts'
-import { withTimeLimit } from '../../time-limit.ts'
 
 type PassedOver = readonly { readonly backup: string; readonly why: string }[]
 

@@ -1,7 +1,7 @@
 // Checks whether the previous backup on this host is still running, or hangs.
 import { readFile } from 'node:fs/promises'
+import { DcosctlError } from '../../base/errors.ts'
 import { ageOf } from '../../config/duration.ts'
-import { DcosctlError } from '../../errors.ts'
 import { hangsAfterHours } from '../files.ts'
 import type { LastBackup } from './record.ts'
 

@@ -2,8 +2,8 @@
 import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
+import { hasCode } from '../../base/errors.ts'
 import { runsFolder } from '../../engine/runs.ts'
-import { hasCode } from '../../errors.ts'
 import { writeWhole } from '../../files/whole-file.ts'
 import { goodBackup } from '../../notify/night.ts'
 

@@ -1,7 +1,7 @@
 // Sends a test notification to everyone who is notified of backups.
 import { hostname } from 'node:os'
+import { DcosctlError, wrongUsage } from '../../base/errors.ts'
 import type { ClusterFile } from '../../config/schema.ts'
-import { DcosctlError, wrongUsage } from '../../errors.ts'
 import { usualRetries } from '../../notify/http-notification.ts'
 import { type Delivery, sendTestNotifications } from '../../notify/notify.ts'
 

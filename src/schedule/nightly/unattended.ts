@@ -1,8 +1,8 @@
 // Refuses a schedule that would need a passphrase, an SSH agent or a terminal.
 import { access, constants } from 'node:fs/promises'
+import { because, refused } from '../../base/errors.ts'
 import type { ClusterFile, SecretSource } from '../../config/schema.ts'
 import { readSecret } from '../../config/secret-source.ts'
-import { because, refused } from '../../errors.ts'
 import { addressesOf, isSecretSource } from '../../notify/notify.ts'
 import type { SshTarget } from '../../ssh/dial.ts'
 import { routeTo } from '../../ssh/route.ts'

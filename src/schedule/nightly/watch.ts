@@ -1,10 +1,10 @@
 // Records how a backup ends and sends the notifications.
 import { hostname } from 'node:os'
 import { sayLogs } from '../../backup/restorable-text.ts'
+import { because, codeBefore, DcosctlError, exitCodes } from '../../base/errors.ts'
 import { errorText } from '../../cli/failure.ts'
 import { toOperatorError } from '../../cli/operator-error.ts'
 import type { ClusterFile } from '../../config/schema.ts'
-import { because, codeBefore, DcosctlError, exitCodes } from '../../errors.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import { usualRetries } from '../../notify/http-notification.ts'
 import type { Begun, Ended, GoodBackup } from '../../notify/night.ts'

@@ -1,7 +1,7 @@
 // Compares every znode of a scratch ZooKeeper with the backup that it was started from.
 
 import type { Duplex } from 'node:stream'
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import { sameData, statFields } from '../../formats/zookeeper/diff-states.ts'
 import { type ByteString, renderText } from '../../formats/zookeeper/jute.ts'

@@ -1,7 +1,7 @@
 // Finds java and ZooKeeper's jars, on this machine or on a master.
 
+import { Failed } from '../../base/errors.ts'
 import { java, zookeeperHome } from '../../dcos/programs.ts'
-import { Failed } from '../../errors.ts'
 
 /** The jar is in a home itself or in its `lib`, with its dependencies beside it. */
 const homes = [zookeeperHome, '/usr/share/zookeeper', '/opt/zookeeper'] as const

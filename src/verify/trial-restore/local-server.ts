@@ -6,7 +6,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { type FoundServer, findServerScript, parseFound } from './find-server.ts'
 import {
   configName,

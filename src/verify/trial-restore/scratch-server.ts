@@ -3,8 +3,8 @@
 import { createHash, randomBytes, randomInt } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
-import { Failed } from '../../errors.ts'
-import { Secret } from '../../secret.ts'
+import { Failed } from '../../base/errors.ts'
+import { Secret } from '../../base/secret.ts'
 import { askSrvr, type ServerState } from '../../zookeeper/session/four-letter.ts'
 
 /** It may still be reading its files. */

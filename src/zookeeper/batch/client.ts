@@ -2,11 +2,11 @@
 // A lost connection is final: start again with a new client. The lock uses `session/` instead,
 // where safety matters more than speed.
 import type { Duplex } from 'node:stream'
-import { because, Failed } from '../../errors.ts'
+import { because, Failed } from '../../base/errors.ts'
+import type { Secret } from '../../base/secret.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { JuteReader } from '../../formats/zookeeper/jute.ts'
-import type { Secret } from '../../secret.ts'
-import { withTimeLimit } from '../../time-limit.ts'
 import { AuthFailed, ConnectionLost, code, errorOf, NoServer } from '../session/errors.ts'
 import { Frames, isHandshakeAnswer, NotZooKeeper } from '../session/frames.ts'
 import { dialServer, type Server } from '../session/search.ts'

@@ -1,5 +1,5 @@
 // Reads the cluster's id from ZooKeeper.
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import { NoNode } from './errors.ts'
 import type { Session } from './session.ts'
 

@@ -1,7 +1,7 @@
 // Keeps a ZooKeeper session connected, and reports its state.
-import { because, Failed } from '../../errors.ts'
-import type { Secret } from '../../secret.ts'
-import { withTimeLimit } from '../../time-limit.ts'
+import { because, Failed } from '../../base/errors.ts'
+import type { Secret } from '../../base/secret.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 import type { SessionClock } from './clock.ts'
 import { AuthFailed, ConnectionLost, code, errorOf, NoServer, SessionExpired, type ZooKeeperError } from './errors.ts'
 import { afterAnswer, afterHandshake, aliveUntil, type Lease } from './lease.ts'

@@ -1,5 +1,5 @@
 // The errors of ZooKeeper requests, a class for each kind.
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 
 export class ZooKeeperError extends Failed {
   constructor(message: string, cause?: unknown) {

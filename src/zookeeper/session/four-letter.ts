@@ -1,8 +1,8 @@
 // Sends the four-letter words `srvr` and `mntr` to ZooKeeper.
 
 import type { Duplex } from 'node:stream'
-import { Failed } from '../../errors.ts'
-import { withTimeLimit } from '../../time-limit.ts'
+import { Failed } from '../../base/errors.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 
 /** In bytes. */
 const longest = 1024 * 1024

@@ -1,5 +1,5 @@
 // Splits the bytes of a ZooKeeper connection into frames.
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 
 /**
  * Servers limit requests to jute.maxbuffer (usually 1 MiB), but lists of children may be longer.

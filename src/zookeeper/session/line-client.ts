@@ -3,7 +3,7 @@
 // late, which is not safe for a lock. A local relay would let any local user speak to ZooKeeper.
 import type { Duplex } from 'node:stream'
 import { type Client, createClient, State } from 'node-zookeeper-client'
-import { because } from '../../errors.ts'
+import { because } from '../../base/errors.ts'
 import { code } from './errors.ts'
 import { Frames, isHandshakeAnswer, NotZooKeeper } from './frames.ts'
 

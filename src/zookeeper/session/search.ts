@@ -1,8 +1,8 @@
 // Chooses the server to try next: those that failed come last.
 
 import type { Duplex } from 'node:stream'
-import { Failed } from '../../errors.ts'
-import { withTimeLimit } from '../../time-limit.ts'
+import { Failed } from '../../base/errors.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
 
 export interface Server {
   readonly name: string

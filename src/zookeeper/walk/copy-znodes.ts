@@ -1,7 +1,7 @@
 // Copies all of ZooKeeper through its API, as lines like those of `inspect zookeeper --json`.
 // The first line names the zxid, which is known only at the end. Until then the lines wait here,
 // compressed.
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import type { LargestZnode } from '../../formats/zookeeper/check-snapshot.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../formats/zookeeper/jute.ts'

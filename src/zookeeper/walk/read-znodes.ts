@@ -1,7 +1,7 @@
 // Reads a copy made by `copyZnodes`, and verifies each line.
 
 import { z } from 'zod'
-import { Failed } from '../../errors.ts'
+import { Failed } from '../../base/errors.ts'
 import type { Acl } from '../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 

@@ -2,12 +2,12 @@
 
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll } from 'vitest'
+import { Secret } from '../../../src/base/secret.ts'
 import type { Acl } from '../../../src/formats/zookeeper/acl.ts'
 import type { Fence } from '../../../src/restore/subtree/apply.ts'
 import type { MergeRule } from '../../../src/restore/subtree/compare.ts'
 import { type Restored, restore } from '../../../src/restore/subtree/restore.ts'
 import { type Wanted, WantedCollector } from '../../../src/restore/subtree/wanted.ts'
-import { Secret } from '../../../src/secret.ts'
 import { type BatchClient, openBatchClient } from '../../../src/zookeeper/batch/client.ts'
 import { op } from '../../../src/zookeeper/batch/protocol.ts'
 import { createdOf, dataVersionOf } from '../../../src/zookeeper/batch/stat.ts'

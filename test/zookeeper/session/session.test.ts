@@ -1,7 +1,7 @@
 // A session against real ZooKeeper servers: requests and their refusals, servers that die or freeze, re-attaching.
 // @module-tag slow
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { Secret } from '../../../src/secret.ts'
+import { Secret } from '../../../src/base/secret.ts'
 import { openBatchClient } from '../../../src/zookeeper/batch/client.ts'
 import { op, writeAcl } from '../../../src/zookeeper/batch/protocol.ts'
 import { bootClock } from '../../../src/zookeeper/session/clock.ts'

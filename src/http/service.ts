@@ -1,7 +1,7 @@
 // Asks services on nodes over HTTP, and validates their JSON.
 
 import type { z } from 'zod'
-import { Failed } from './errors.ts'
+import { Failed } from '../base/errors.ts'
 import { parseSlim } from './slim-json.ts'
 
 export interface ServiceAnswer {

@@ -1,7 +1,7 @@
 // Reads why Marathon or Metronome refused a request.
 // Shows its message and the names of fields, never their values.
 import { z } from 'zod'
-import { jsonOf, type Service, type ServiceAnswer, UnexpectedAnswer } from './http.ts'
+import { jsonOf, type Service, type ServiceAnswer, UnexpectedAnswer } from './service.ts'
 
 const said = z.object({
   message: z.string().default(''),
