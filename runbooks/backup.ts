@@ -116,7 +116,11 @@ export const backUp = (
 ): readonly Part<Action, Check>[] => [
   gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience),
   step('take', `Back up to ${store}`, {
-    ...{ do: 'take-backup', way, store, encryption, absent },
+    do: 'take-backup',
+    way,
+    store,
+    encryption,
+    absent,
     objects: [...objects, ...ofControlHost],
   }),
   gate('fresh', 'The backup was read back and verified', { ask: 'backup-fresh', atMost: freshFor }, patience),

@@ -58,7 +58,11 @@ export function cleanUpFramework(
           .filter(({ volumes }) => volumes.length > 0)
           .map(({ node, id, roles, volumes }) =>
             step(node, `Destroy its volumes on ${node}`, {
-              ...{ do: 'destroy-volumes', framework, agent: id, roles, volumes },
+              do: 'destroy-volumes',
+              framework,
+              agent: id,
+              roles,
+              volumes,
             }),
           ),
       ),
@@ -76,7 +80,10 @@ export function cleanUpFramework(
         znodes
           ? [
               step('delete', `Delete ${znodes.path}`, {
-                ...{ do: 'delete-service-znodes', framework, path: znodes.path, upTo: znodes.upTo },
+                do: 'delete-service-znodes',
+                framework,
+                path: znodes.path,
+                upTo: znodes.upTo,
               }),
             ]
           : [],

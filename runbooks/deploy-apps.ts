@@ -73,7 +73,12 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
           if (side && version !== null) return deployBeside({ ...app, version }, sourceOf(id), side, patience.agent)
           return [
             step(partOf(id), `${is === 'missing' ? 'Create' : 'Update'} ${id}`, {
-              ...{ do: 'put-app', kind, id, source: sourceOf(id), was: is === 'missing' ? null : version, within },
+              do: 'put-app',
+              kind,
+              id,
+              source: sourceOf(id),
+              was: is === 'missing' ? null : version,
+              within,
               ...goesBack,
             }),
           ]

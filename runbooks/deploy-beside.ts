@@ -40,7 +40,13 @@ export function deployBeside(
     gate(part(name), servedTitle(to, drained), trafficOf(to, instances, drained, balancers), patience)
   return [
     step(part('start'), `Start the new version of ${id} beside the old one, as ${next}`, {
-      ...{ do: 'start-beside', ...app, id: next, beside: id, instances: canary ?? all, source, was: version },
+      do: 'start-beside',
+      ...app,
+      id: next,
+      beside: id,
+      instances: canary ?? all,
+      source,
+      was: version,
     }),
     settled('started', next),
     ...(canary === undefined
@@ -49,14 +55,24 @@ export function deployBeside(
           served('canary', next, canary, null),
           decision(part('decision'), id, canary, instancesNow),
           step(part('all'), `Start all ${all} instances of ${next}`, {
-            ...{ do: 'scale-app', ...app, id: next, instances: all, was: null },
+            do: 'scale-app',
+            ...app,
+            id: next,
+            instances: all,
+            was: null,
           }),
           settled('all-started', next),
         ]),
     served('moved', next, all, id),
     step(part('stop'), `Stop the old version of ${id}`, { do: 'scale-app', ...app, id, instances: 0, was: version }),
     step(part('replace'), `Start the new version as ${id}`, {
-      ...{ do: 'put-app', ...app, id, source, was: version, rollBack: true, after: next },
+      do: 'put-app',
+      ...app,
+      id,
+      source,
+      was: version,
+      rollBack: true,
+      after: next,
     }),
     settled('replaced', id),
     served('moved-back', id, all, next),

@@ -30,7 +30,11 @@ function planOf(
   const accepted: Acceptance = { what: act, by, reason }
   const title = `${verb} ${backups.length === 1 ? backups[0]?.backup : `${backups.length} backups`}`
   return {
-    ...{ format: 1, runbook: act, lock: 'none', onFailure: 'end', cluster },
+    format: 1,
+    runbook: act,
+    lock: 'none',
+    onFailure: 'end',
+    cluster,
     title: `${title} of ${cluster.name} in ${store}`,
     notes: [],
     accepted: [accepted],

@@ -26,8 +26,13 @@ export function rebuildZookeeper(options: RebuildOptions): DcosPlan {
     )
   const stopped = whileStopped('zookeeper', 'ZooKeeper', { masters, patience })
   return {
-    ...{ format: 1, runbook: 'rebuild-zookeeper', lock: 'changing', onFailure: 'pause' },
-    ...{ cluster, notes, accepted },
+    format: 1,
+    runbook: 'rebuild-zookeeper',
+    lock: 'changing',
+    onFailure: 'pause',
+    cluster,
+    notes,
+    accepted,
     title: `Rebuild ZooKeeper on ${node} in ${cluster.name} from ${from}`,
     stages: stages(
       stage('preflight', `Check that the other masters can do without ${node}`, [

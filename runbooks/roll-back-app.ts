@@ -43,7 +43,11 @@ export function rollBackApp(options: RollBackOptions): DcosPlan {
         ...(hasTraffic
           ? [
               step('one', `Keep one instance of ${next}, so that the others of ${id} get traffic`, {
-                ...{ do: 'scale-app', ...app, id: next, instances: 1, was: null },
+                do: 'scale-app',
+                ...app,
+                id: next,
+                instances: 1,
+                was: null,
               }),
               gate(
                 'served',

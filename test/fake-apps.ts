@@ -29,7 +29,8 @@ export interface FakeMarathon {
 }
 
 const json = (value: unknown, status = 200, headers = {}): ServiceAnswer => ({
-  ...{ status, headers: { 'content-type': 'application/json', ...headers } },
+  status,
+  headers: { 'content-type': 'application/json', ...headers },
   body: Buffer.from(JSON.stringify(value)),
 })
 
@@ -53,7 +54,12 @@ export function fakeMarathon(apps: readonly (Fields & { readonly id: string })[]
   }
   const fake: FakeMarathon = {
     apps: new Map(),
-    ...{ pods: new Map(), deployments: [], changes: [], deploymentsLast: 1, next: undefined, keepsOtherwise: {} },
+    pods: new Map(),
+    deployments: [],
+    changes: [],
+    deploymentsLast: 1,
+    next: undefined,
+    keepsOtherwise: {},
     answer({ method = 'GET', path, body }) {
       const [, which, id = ''] = /^\/v2\/(apps|pods)(\/[^?:]+)?/.exec(path) ?? []
       if (method === 'GET') return question(path, which, id)
@@ -123,7 +129,10 @@ export interface FakeMetronome {
 /** One schedule per job, as Metronome has it. */
 export function fakeMetronome(): FakeMetronome {
   const fake: FakeMetronome = {
-    ...{ jobs: new Map(), changes: [], dropsAfter: undefined, running: new Set() },
+    jobs: new Map(),
+    changes: [],
+    dropsAfter: undefined,
+    running: new Set(),
     answer({ method = 'GET', path, body }) {
       if (path === '/info') return json({ version: '0.6.48' })
       const [, id, schedule] = /^\/v1\/jobs(?:\/([^/?]+))?(?:\/schedules\/?([^?]*))?/.exec(path) ?? []

@@ -430,7 +430,10 @@ function agentsIn({ agents, unreachableAgents }: FakeCluster) {
     .parse(recorded('steady/leader/state.json')).slaves
   const slaves = agents.map(({ id, hostname, address, active, drain, deactivated, reserved = [] }) => ({
     ...model,
-    ...{ id, hostname, active: active && !drain && !deactivated, pid: `slave(1)@${address}:5051` },
+    id,
+    hostname,
+    active: active && !drain && !deactivated,
+    pid: `slave(1)@${address}:5051`,
     reserved_resources_full: fullByRole(reserved),
     deactivated: deactivated === true || drain !== undefined,
     ...(drain ? { drain_info: { state: drain } } : {}),
@@ -449,7 +452,8 @@ const inBrief = ({ agents }: FakeCluster) => {
 function lostIn({ agents, lost, gone }: FakeCluster) {
   if (lost.length + gone.length === 0) return {}
   const entry = (id: string, since: string, deactivated = false) => ({
-    ...{ id: { value: id }, deactivated },
+    id: { value: id },
+    deactivated,
     timestamp: { nanoseconds: Date.parse(since) * 1e6 },
   })
   return {
@@ -473,14 +477,12 @@ function frameworksOf({ frameworks }: FakeCluster) {
       .filter(each => (each.removed ?? false) === removed)
       .map(({ id, name, roles, connected, tasks = 0 }) => ({
         ...model,
-        ...{
-          id,
-          name,
-          roles,
-          connected,
-          active: connected,
-          tasks: typeof tasks === 'number' ? Array.from({ length: tasks }, () => ({})) : tasks,
-        },
+        id,
+        name,
+        roles,
+        connected,
+        active: connected,
+        tasks: typeof tasks === 'number' ? Array.from({ length: tasks }, () => ({})) : tasks,
         unregistered_time: removed ? Date.parse('2026-11-20T02:11:00Z') / 1000 : 0,
       }))
   return { frameworks: shown(false), completed_frameworks: shown(true), unregistered_frameworks: [] }
@@ -553,7 +555,9 @@ const marathon = ({ marathon }: FakeCluster): Readonly<Record<string, unknown>> 
   '/v2/pods/::status': marathon.pods,
   '/v2/apps?embed=apps.counts&embed=apps.deployments': { apps: marathon.apps },
   '/v2/groups?embed=group.groups&embed=group.apps&embed=group.pods': {
-    ...{ id: '/', apps: marathon.definitions, groups: [] },
+    id: '/',
+    apps: marathon.definitions,
+    groups: [],
   },
 })
 

@@ -107,7 +107,11 @@ export function fakeWorld({ masters = 3, agents = 3, file = {}, store }: Size = 
   const cluster: FakeCluster = {
     id,
     agents: agentNodes.map(({ name, address }, index) => ({
-      ...{ name, address, id: `68f22737-S${index}`, hostname: address, active: true },
+      name,
+      address,
+      id: `68f22737-S${index}`,
+      hostname: address,
+      active: true,
     })),
     unreachableAgents: 0,
     frameworks: [],
@@ -118,7 +122,10 @@ export function fakeWorld({ masters = 3, agents = 3, file = {}, store }: Size = 
     maintenance: [],
     exhibitor: {
       rows: masterNodes.map(({ address }) => ({
-        ...{ hostname: address, code: 3, description: 'serving', isLeader: false },
+        hostname: address,
+        code: 3,
+        description: 'serving',
+        isLeader: false,
       })),
       rolling: false,
     },
@@ -190,7 +197,9 @@ const addressAt = (number: number): string => `127.0.${Math.floor(number / 256)}
 
 const named = (letter: string, amount: number, first: number, role: Node['role']): readonly Node[] =>
   Array.from({ length: amount }, (_, index) => ({
-    ...{ name: `${letter}${index + 1}`, address: addressAt(first + index), role },
+    name: `${letter}${index + 1}`,
+    address: addressAt(first + index),
+    role,
   }))
 
 const fileOf = (

@@ -48,7 +48,10 @@ export function pinnedNamed(store: string, manifest: Manifest, name: string, opt
 }
 
 const sourceOf = (store: string, manifest: Manifest, object: BackupObject, options: IdentityOption): BackupSource => ({
-  ...{ store, backup: manifest.backup, object: object.name, sha256: object.sha256 },
+  store,
+  backup: manifest.backup,
+  object: object.name,
+  sha256: object.sha256,
   manifest: manifestDigest(manifest),
   identity: identityFrom(object.name, options),
 })

@@ -14,5 +14,7 @@ export type Complaint = string | Mild | undefined
 
 /** For what a node could not tell: nobody knows then that it is healthy. */
 export const notMeasured = (what: string): Mild => ({
-  ...{ says: `can't tell ${what}`, severity: 'warning', isUnknown: true },
+  says: `can't tell ${what}`,
+  severity: 'warning',
+  isUnknown: true,
 })

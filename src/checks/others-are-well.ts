@@ -38,7 +38,9 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
   if (ofOthers.length > 0)
     return { well: false, saw, wanted, remedy: `${node} was not changed; fix the others first:  dcosctl check` }
   return {
-    ...{ well: false, saw: `${node} itself is not healthy: ${saw}`, wanted: `${node} and all other masters healthy` },
+    well: false,
+    saw: `${node} itself is not healthy: ${saw}`,
+    wanted: `${node} and all other masters healthy`,
     remedy: `${node} was not changed; see what is wrong with it:  dcosctl check`,
   }
 }

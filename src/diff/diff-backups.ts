@@ -93,7 +93,10 @@ async function writeText(sides: Sides, flags: DiffFlags, out: Writable): Promise
   for await (const difference of znodeDifferences(sides, path)) summary.add(difference)
   const changes = resourceChanges(sides, flags)
   const text = diffText({
-    ...{ before, after, changes, stat },
+    before,
+    after,
+    changes,
+    stat,
     hasResources: path === undefined,
     groups: summary.groups,
     separate: summary.separate,

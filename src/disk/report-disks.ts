@@ -17,7 +17,9 @@ export function reportDisks({ nodes, noAgents }: SurveyedDisks, past: readonly D
     disks,
     deletable: answered.flatMap(({ node, deletable }) =>
       [...deletable].map(([kind, items]) => ({
-        ...{ node, kind, count: items.length },
+        node,
+        kind,
+        count: items.length,
         bytes: items.reduce((sum, { bytes }) => sum + bytes, 0),
       })),
     ),

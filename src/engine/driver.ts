@@ -92,7 +92,10 @@ export function startDriving(from: RunState, ports: Ports): Drive {
 export function contextOf({ state, ports, tell }: Drive, part: PartId, signal: AbortSignal): StepContext {
   const { attempt = 1, repairs = false } = state.steps.get(part) ?? {}
   return {
-    ...{ run: state.run, part, attempt, repairs },
+    run: state.run,
+    part,
+    attempt,
+    repairs,
     token: ports.hold.token,
     finished: () => finishedActions(state),
     signal,

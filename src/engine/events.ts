@@ -11,7 +11,9 @@ const part = text
 const plan: z.ZodType<Plan> = planSchema(z.looseObject({ do: text }), z.looseObject({ ask: text }))
 
 const driver = z.object({
-  ...{ user: text, host: text, pid: z.number() },
+  user: text,
+  host: text,
+  pid: z.number(),
   /** Higher for each new driver. Nodes refuse steps with a lower token than the last they saw. */
   token: z.number(),
 })

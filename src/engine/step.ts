@@ -111,7 +111,10 @@ function performerOf<A extends ActionData>({ ports }: { readonly ports: Ports<A>
 function inDoubt(part: PartId, reason: string, canRepair = false): Stop {
   const answers = canRepair ? 'repair' : 'done|not-done'
   return {
-    ...{ part, why: 'in-doubt', reason, remedy: `dcosctl run resolve ${part} --as ${answers} --reason …` },
+    part,
+    why: 'in-doubt',
+    reason,
+    remedy: `dcosctl run resolve ${part} --as ${answers} --reason …`,
     ...(canRepair && { canRepair }),
   }
 }

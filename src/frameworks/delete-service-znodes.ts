@@ -13,7 +13,12 @@ import type { BatchClient } from '../zookeeper/batch/client.ts'
 import { assertNotInUse } from './in-use.ts'
 
 const nothing = ({ path }: ActionOf<'delete-service-znodes'>): Wanted => ({
-  ...{ top: bytesOf(path), znodes: new Map(), above: [], ephemerals: new Set(), ttls: 0, members: 0 },
+  top: bytesOf(path),
+  znodes: new Map(),
+  above: [],
+  ephemerals: new Set(),
+  ttls: 0,
+  members: 0,
 })
 
 const ruleOf = ({ upTo }: ActionOf<'delete-service-znodes'>): MergeRule => ({

@@ -57,7 +57,10 @@ export function leftBehind(
     const held = reserved.get(key) ?? []
     const users = held.flatMap(({ role }) => usersOf(role, frameworks)).filter(user => user !== key)
     return {
-      ...{ name: now?.name ?? key, key, state: now?.is ?? 'unknown', removedAt: now?.removedAt ?? null },
+      name: now?.name ?? key,
+      key,
+      state: now?.is ?? 'unknown',
+      removedAt: now?.removedAt ?? null,
       isConnected: own.some(({ connected }) => connected),
       tasks: own.reduce((sum, { tasks }) => sum + tasks, 0),
       reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(onAgent),
@@ -91,8 +94,12 @@ function onAgent(held: readonly Held[]): ReservedOnAgent {
     held.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
   const [{ agent, hostname } = { agent: '', hostname: '' }] = held
   return {
-    ...{ agent, hostname, roles: [...new Set(held.map(({ role }) => role))].sort() },
-    ...{ cpus: sum('cpus'), mem: sum('mem'), disk: sum('disk') },
+    agent,
+    hostname,
+    roles: [...new Set(held.map(({ role }) => role))].sort(),
+    cpus: sum('cpus'),
+    mem: sum('mem'),
+    disk: sum('disk'),
     volumes: held.flatMap(({ role, resource }) => {
       const id = volumeOf(resource)
       return id === undefined ? [] : [{ id, role, mib: resource.scalar?.value ?? 0 }]

@@ -81,10 +81,13 @@ async function refuseWhileInMarathon(world: World, framework: Framework): Promis
 async function toCleanUp(world: World, framework: Framework, seen: FrameworksSeen): Promise<FrameworkToCleanUp> {
   const { name, key, reservations, znodes } = framework
   return {
-    ...{ name, key },
+    name,
+    key,
     agents: reservations.map(({ agent: id, hostname, roles, volumes }) => ({
       node: nameOfAgent(world, { id, address: hostname }),
-      ...{ id, roles, volumes: volumes.map(({ id: volume, mib }) => ({ id: volume, mib })) },
+      id,
+      roles,
+      volumes: volumes.map(({ id: volume, mib }) => ({ id: volume, mib })),
     })),
     znodes: znodes && { path: znodes.path, upTo: hex(seen.znodes.upTo), backup: await backupOf(world) },
   }
@@ -95,8 +98,11 @@ type Backup = NonNullable<FrameworkToCleanUp['znodes']>['backup']
 async function backupOf(world: World): Promise<Backup> {
   const [store, facts] = [await world.store(), await survey(world)]
   return {
-    ...{ store: store.where, encryption: world.file.encryption ?? 'none', way: 'files' },
-    ...{ objects: backupObjects(facts, 'files'), absent: facts.holds.absent },
+    store: store.where,
+    encryption: world.file.encryption ?? 'none',
+    way: 'files',
+    objects: backupObjects(facts, 'files'),
+    absent: facts.holds.absent,
   }
 }
 

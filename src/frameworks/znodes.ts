@@ -45,7 +45,12 @@ function add(services: Map<string, ServiceZnodes>, { path, data, stat }: SeenZno
   const key = top.slice(serviceTop.length)
   const changed = new Date(mtimeOf(stat)).toISOString()
   const before = services.get(key) ?? {
-    ...{ path: top, znodes: 0, bytes: 0, created: new Date(ctimeOf(stat)).toISOString(), changed, held: 0 },
+    path: top,
+    znodes: 0,
+    bytes: 0,
+    created: new Date(ctimeOf(stat)).toISOString(),
+    changed,
+    held: 0,
   }
   services.set(key, {
     ...before,

@@ -12,9 +12,15 @@ const reading = z.object({
    */
   leader: z
     .object({
-      ...{ master: z.string(), seconds: count, failed: count, lost: count, removed: count, returned: count },
+      master: z.string(),
+      seconds: count,
+      failed: count,
+      lost: count,
+      removed: count,
+      returned: count,
       // Older readings lack these.
-      ...{ killed: count.optional(), away: count.optional() },
+      killed: count.optional(),
+      away: count.optional(),
     })
     .optional(),
   /** Of the ZooKeeper server that has most znodes; clients and watches of all servers. */

@@ -18,7 +18,8 @@ type Hosts = (cluster: Observed) => Promise<{ readonly hosts: readonly OfNode<No
 const onHosts =
   (hostsOf: Hosts) =>
   ({ saw, wanted, remedy, complaint, ...check }: HostCheck): HealthCheck => ({
-    ...{ ...check, remedy },
+    ...check,
+    remedy,
     async ask(cluster, limit) {
       const { hosts, rest } = await hostsOf(cluster)
       const words = { saw, wanted, remedy }

@@ -29,7 +29,10 @@ export async function agentsOf(world: World): Promise<Agents> {
   const known = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
   const versions = Map.groupBy(known, ({ version }) => version ?? 'unknown')
   return {
-    ...{ active: of('active').length, inactive: of('not active'), unreachable, refused },
+    active: of('active').length,
+    inactive: of('not active'),
+    unreachable,
+    refused,
     deactivated: byName.filter(isDeactivated).map(({ name, standing }) => ({ name, standing })),
     mesos: Object.fromEntries([...versions].map(([version, those]) => [version, those.length])),
     used: seen.used,
@@ -44,7 +47,8 @@ export async function appsOf(world: World): Promise<Apps> {
   const unhealthy = found.filter(app => app.tasksRunning < app.instances || app.tasksUnhealthy > 0)
   const pods = found.filter(({ isPod }) => isPod).length
   return {
-    ...{ all: found.length - pods, pods },
+    all: found.length - pods,
+    pods,
     unhealthy: unhealthy.map(({ id }) => id).toSorted(),
     deploying: {
       deployments: underWay.length,

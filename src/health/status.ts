@@ -55,7 +55,13 @@ export function statusRounds(world: World, within: number): (now: Date) => Promi
       ask.nightly(now),
     ])
     const status = {
-      ...{ cluster, masters, lostLogs: knownNow(lostLogs) ?? [], agents, apps: apps_, backup, nightly },
+      cluster,
+      masters,
+      lostLogs: knownNow(lostLogs) ?? [],
+      agents,
+      apps: apps_,
+      backup,
+      nightly,
       lock: saidOf(lock, held => held?.says ?? null),
     }
     const here = { host: hostname(), cron: schedule.cron }
@@ -85,7 +91,11 @@ function askMaster(world: World, { name, address }: Pick<MasterRow, 'name' | 'ad
     const leads = leadsOf(knownNow(zookeeper), knownNow(mesos)?.standing, leadsMarathon)
     const masters = masterNames(world).length
     return {
-      ...{ name, address, version, leads, zookeeper },
+      name,
+      address,
+      version,
+      leads,
+      zookeeper,
       mesos: saidOf(mesos, health => sayHealth(health, masters)),
       marathon: saidOf(marathon, () => (leadsMarathon ? 'leader' : 'standby')),
     }

@@ -127,8 +127,11 @@ export async function lockForReading(
 }
 
 export const diskClaimOptions = ({ runbook, cluster }: DcosPlan, run: string) => ({
-  ...{ run, runbook, cluster: cluster.id },
-  ...{ who: whoami(), now: () => new Date() },
+  run,
+  runbook,
+  cluster: cluster.id,
+  who: whoami(),
+  now: () => new Date(),
 })
 
 /** On a majority of the masters, or on those that answer if the plan says you accepted that. */

@@ -39,7 +39,11 @@ const living = (who: Who | undefined): Who | undefined =>
   who && who.host === whoami().host && !processAlive(who.pid) ? undefined : who
 
 const shown = <S extends string>({ run, runbook, who, since, state }: Omit<ClaimNode, 'state'> & { state: S }) => ({
-  ...{ run, runbook, who, since, state },
+  run,
+  runbook,
+  who,
+  since,
+  state,
 })
 
 export function sayLock({ run, runbook, who, since, state, driver, where }: LockHeld): string {

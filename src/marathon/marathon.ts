@@ -75,7 +75,12 @@ export async function apps(marathon: Service): Promise<readonly App[]> {
   return [
     ...found.apps.map(({ container, ...rest }) => ({ ...rest, images: [container?.docker?.image ?? []].flat() })),
     ...ofPods.map(({ id, instances, running, unhealthy, images }) => ({
-      ...{ id, instances, tasksRunning: running, tasksUnhealthy: unhealthy, images, isPod: true as const },
+      id,
+      instances,
+      tasksRunning: running,
+      tasksUnhealthy: unhealthy,
+      images,
+      isPod: true as const,
     })),
   ]
 }

@@ -37,7 +37,11 @@ export async function pods(marathon: Service): Promise<readonly Pod[]> {
     // A running instance is STABLE unless a container is unhealthy (mesosphere/marathon PodStatusConversion.scala).
     const unhealthy = count('DEGRADED')
     return {
-      ...{ id, status, instances: spec.scaling?.instances ?? 1, running: count('STABLE') + unhealthy, unhealthy },
+      id,
+      status,
+      instances: spec.scaling?.instances ?? 1,
+      running: count('STABLE') + unhealthy,
+      unhealthy,
       images: spec.containers.flatMap(({ image }) => image?.id ?? []),
     }
   })

@@ -39,7 +39,8 @@ export function refusedChanges(
 const root = z.object({ root: z.string() }).optional()
 const resources = z.array(
   z.object({
-    ...{ name: z.string(), role: z.string().default('*') },
+    name: z.string(),
+    role: z.string().default('*'),
     reservations: z.array(z.object({ role: z.string() })).default([]),
     scalar: z.object({ value: z.number() }).optional(),
     ranges: z.object({ range: z.array(z.object({ begin: z.number(), end: z.number() })) }).optional(),

@@ -59,11 +59,16 @@ export async function registeredAgents(master: Service): Promise<readonly MesosA
   const deactivated = new Set(kept.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
   return [
     ...slaves.map(agent => ({
-      ...{ id: agent.id, address: addressOfPid(agent.pid), version: agent.version },
-      ...{ standing: standingOf(agent), used: usedOf(agent) },
+      id: agent.id,
+      address: addressOfPid(agent.pid),
+      version: agent.version,
+      standing: standingOf(agent),
+      used: usedOf(agent),
     })),
     ...awaited.map(({ id, hostname }) => ({
-      ...{ id, address: hostname, used: null },
+      id,
+      address: hostname,
+      used: null,
       standing: deactivated.has(id) ? ('deactivated' as const) : ('not active' as const),
     })),
   ]

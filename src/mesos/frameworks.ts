@@ -45,7 +45,11 @@ export async function frameworksOf(master: Service): Promise<readonly MesosFrame
 function inShort(found: z.output<typeof framework>, is: MesosFramework['is']): MesosFramework {
   const { id, name, role, connected, roles, tasks, unregistered_time: seconds } = found
   return {
-    ...{ id, name, is, connected, roles: roles ?? (role === undefined ? [] : [role]) },
+    id,
+    name,
+    is,
+    connected,
+    roles: roles ?? (role === undefined ? [] : [role]),
     tasks: is === 'removed' ? 0 : tasks.length + found.unreachable_tasks.length,
     removedAt: is === 'removed' && seconds > 0 ? new Date(seconds * 1000).toISOString() : null,
   }

@@ -45,7 +45,8 @@ export interface Reservations {
 export async function reservationsOf(master: Service): Promise<Reservations> {
   const { slaves, recovered_slaves: awaited } = await askBigJson(master, '/slaves', answer)
   const agents = slaves.map(({ id, hostname, reserved_resources_full: byRole }) => ({
-    ...{ id, hostname },
+    id,
+    hostname,
     reserved: Object.entries(byRole).flatMap(([role, resources]) =>
       resources.filter(isDynamic).map(each => ({ role, resource: each })),
     ),

@@ -23,11 +23,25 @@ export const schedulesOf = (job: Job): ReadonlyMap<string, Fields> =>
 const asJson = (value: object): Fields => JSON.parse(JSON.stringify(value))
 
 const defaults: Defaults = {
-  ...{ cpus: [1], mem: [128], disk: [0], gpus: [0], maxLaunchDelay: [3600] },
-  ...{ restart: [{ policy: 'NEVER' }], policy: ['NEVER'], placement: [{ constraints: [] }] },
-  ...{ extract: [true], executable: [false], cache: [false] },
-  ...{ forcePullImage: [false], forcePull: [false], privileged: [false], kind: ['docker'] },
-  ...{ timezone: ['UTC'], startingDeadlineSeconds: [900], concurrencyPolicy: ['ALLOW'], enabled: [true] },
+  cpus: [1],
+  mem: [128],
+  disk: [0],
+  gpus: [0],
+  maxLaunchDelay: [3600],
+  restart: [{ policy: 'NEVER' }],
+  policy: ['NEVER'],
+  placement: [{ constraints: [] }],
+  extract: [true],
+  executable: [false],
+  cache: [false],
+  forcePullImage: [false],
+  forcePull: [false],
+  privileged: [false],
+  kind: ['docker'],
+  timezone: ['UTC'],
+  startingDeadlineSeconds: [900],
+  concurrencyPolicy: ['ALLOW'],
+  enabled: [true],
 }
 
 export const sameSpec = (a: Job, b: Job): boolean => sameJson(specOf(a), specOf(b), defaults)

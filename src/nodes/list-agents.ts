@@ -32,5 +32,11 @@ async function registered(world: World, { name, address, standing, used }: Named
 }
 
 const missing = (name: NodeName, address: string | null, state: ListedNode['state']): ListedNode => ({
-  ...{ name, address, role: 'agent', version: null, state, leads: [], used: null },
+  name,
+  address,
+  role: 'agent',
+  version: null,
+  state,
+  leads: [],
+  used: null,
 })

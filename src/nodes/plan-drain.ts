@@ -37,7 +37,9 @@ export async function planDrain(world: World, { names, grace, reason }: DrainFla
     cluster: world.file.cluster,
     masters: masterNames(world),
     agents: chosen.map(({ name, address, id }) => ({
-      ...{ name, address, id },
+      name,
+      address,
+      id,
       apps: baseline.filter(app => movesFrom(name).includes(app.id)),
       pods: apps.filter(app => app.kind === 'pod' && movesFrom(name).includes(app.id)).map(pod => pod.id),
     })),

@@ -10,8 +10,18 @@ export function messageOf(night: Begun | Ended) {
     return { format: 1, event, text: `The backup of ${cluster.name} has started on ${host}.`, ...about }
   const { ended, exit, code, what, state, next, newest } = night
   return {
-    ...{ format: 1, event, text: forChat(textOf(night, event)), ...about },
-    ...{ ended, seconds: secondsOf(night), exit, code, was: codeBefore(code), what, state, next },
+    format: 1,
+    event,
+    text: forChat(textOf(night, event)),
+    ...about,
+    ended,
+    seconds: secondsOf(night),
+    exit,
+    code,
+    was: codeBefore(code),
+    what,
+    state,
+    next,
     /** Null if there is none; missing in the JSON if that is unknown. */
     newestGood: newest,
   }

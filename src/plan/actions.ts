@@ -26,7 +26,10 @@ export type Role = z.infer<typeof role>
 
 /** Pinned when the plan is made. Nodes refuse a script with another digest. */
 export const upgradeScript = z.strictObject({
-  ...{ url: webUrl, sha256: digest, from: version, to: version },
+  url: webUrl,
+  sha256: digest,
+  from: version,
+  to: version,
   /** Of a new configuration: the version file doesn't show whether a node has it. */
   packages: digest.exactOptional(),
 })

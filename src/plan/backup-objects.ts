@@ -33,7 +33,11 @@ const object = <K extends string, S extends z.ZodRawShape>(kind: K, fields: S, p
 /** A backup copies those with a place in this order. */
 export const objectKinds = [
   object('zookeeper-files', {
-    ...{ from, serverVersion: z.string(), exactAt: zxid, fuzzEnd: zxid, znodesInSnapshot: count },
+    from,
+    serverVersion: z.string(),
+    exactAt: zxid,
+    fuzzEnd: zxid,
+    znodesInSnapshot: count,
     /** If its first snapshot was not written yet, and all znodes are in the logs. */
     znodes: count.exactOptional(),
     /** Whether the last change was committed, in words. */
@@ -41,11 +45,15 @@ export const objectKinds = [
     largestZnode,
   }),
   object('zookeeper-znodes', {
-    ...{ from, serverVersion: z.string(), znodes: count, claim: z.enum(['exact', 'except', 'fuzzy']) },
+    from,
+    serverVersion: z.string(),
+    znodes: count,
+    claim: z.enum(['exact', 'except', 'fuzzy']),
     largestZnode,
   }),
   object('replicated-logs', {
-    ...{ from, logs: z.record(z.string(), z.json()) },
+    from,
+    logs: z.record(z.string(), z.json()),
     /** How the copy is older than the leader's registry: nothing, if it is not. Missing in older backups. */
     behind: z.array(z.string()).exactOptional(),
     /** Why it could not be compared. */

@@ -59,13 +59,17 @@ export const check = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('others-are-well'), node: nodeName, others: names }),
   /** Right version, no interrupted package swap, all units active, and DC/OS' own checks pass. */
   z.strictObject({
-    ...{ ask: z.literal('node-is-well'), node: nodeName, role, version },
+    ask: z.literal('node-is-well'),
+    node: nodeName,
+    role,
+    version,
     /** As `upgradeScript` names them. */
     packages: digest.exactOptional(),
   }),
   /** Before an agent goes down: Mesos refuses one that comes back with others. */
   z.strictObject({
-    ...{ ask: z.literal('attributes-kept'), node: nodeName },
+    ask: z.literal('attributes-kept'),
+    node: nodeName,
     /** Of DC/OS, once it is back. */
     version,
     /** Whether /opt/mesosphere is replaced meanwhile. */
@@ -87,7 +91,8 @@ export const check = z.discriminatedUnion('ask', [
   /** Nothing is left to do by the rule of `how`, and no sequence number would be used twice. */
   z.strictObject({ ask: z.literal('subtree-as-backup'), ...subtree }),
   z.strictObject({
-    ...{ ask: z.literal('apps-no-worse'), node: nodeName },
+    ask: z.literal('apps-no-worse'),
+    node: nodeName,
     /** Apps that lacked tasks, or had unhealthy ones, when the plan was made. */
     baseline: z.array(z.strictObject({ id: appId, tasks: z.int().min(1) })),
   }),

@@ -162,7 +162,9 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
 }
 
 export const verdict = z.object({
-  ...{ well: z.boolean(), saw: z.string(), wanted: z.string() },
+  well: z.boolean(),
+  saw: z.string(),
+  wanted: z.string(),
   /** Nobody could find out. Then `well` is false, but nothing may be wrong. */
   unknown: z.literal(true).exactOptional(),
   /** `GATE` stands for the id of the gate that asked. */

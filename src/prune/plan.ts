@@ -42,7 +42,10 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
   const uploads = (await strayUploads(store, cluster, found.backups)).filter(({ since }) => isOld(since))
   const stays = await store.staysAfterRemoval()
   const plan = prune({
-    ...{ cluster, store: store.where, rules: { keep, zone }, leftoversAfter },
+    cluster,
+    store: store.where,
+    rules: { keep, zone },
+    leftoversAfter,
     remove: decisions.filter(({ isKept }) => !isKept),
     leftovers: old.map(({ backup, bytes, lastWrite }) => ({
       backup,

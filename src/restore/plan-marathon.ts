@@ -25,7 +25,10 @@ export const planMarathon: Planner = async (world, backup, options) => {
   if (wanted.length === 0) throw nothingThere(backup.backup, then, group)
   const { cluster } = world.file
   return deployApps(compareApps(wanted, within(now, group), role), {
-    ...{ cluster, how: options.how, accepted: options.accepted, patience: patienceOf(world.file) },
+    cluster,
+    how: options.how,
+    accepted: options.accepted,
+    patience: patienceOf(world.file),
     runbook: 'restore-marathon',
     title: `Restore ${group === '/' ? 'all Marathon apps' : `the Marathon group ${group}`} on ${cluster.name} from ${backup.backup} (${options.how})`,
     origin: 'the backup',

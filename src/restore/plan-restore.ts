@@ -51,7 +51,13 @@ export async function planRestore(world: World, named: string | undefined, flags
   return planRestoreFrom(
     world,
     {
-      ...{ command: 'restore', backup: named ?? null, only, at, into, how, node },
+      command: 'restore',
+      backup: named ?? null,
+      only,
+      at,
+      into,
+      how,
+      node,
       identity: identity === undefined ? null : resolve(identity),
     },
     accept.map(what => ({ what, by: user, reason })),

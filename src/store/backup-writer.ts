@@ -88,10 +88,20 @@ export function backupWriter({ store, cluster, backup, encryption, readBack, sig
       const sums = Buffer.from(sumsText(all))
       const { dcosctl, started, finished, host, way, absent } = circumstances
       const manifest: Manifest = {
-        ...{ format: 'dcosctl-backup', version: 1, backup, cluster, dcosctl, started, finished, host, way },
+        format: 'dcosctl-backup',
+        version: 1,
+        backup,
+        cluster,
+        dcosctl,
+        started,
+        finished,
+        host,
+        way,
         encryption: encryption === 'none' ? 'none' : 'age',
         levels: { decoded: true, stored: readBack },
-        ...{ objects: all, absent: [...absent], sums: sha256(sums) },
+        objects: all,
+        absent: [...absent],
+        sums: sha256(sums),
       }
       // Throws for an invalid manifest, before anything is written.
       const bytes = manifestBytes(manifest)

@@ -27,7 +27,8 @@ export async function leadingMaster(world: World): Promise<NodeName> {
   const { name } = await findLeader(world, {
     ask: async name => ({ name, health: await healthOf(world, name) }),
     leads: ({ health }) => health.standing === 'leading',
-    ...{ who: 'Mesos master', how: ' with a recovered registry' },
+    who: 'Mesos master',
+    how: ' with a recovered registry',
     next: 'find out more:  dcosctl check',
   })
   return name

@@ -29,5 +29,6 @@ export async function zookeeperMembers(world: Hosts, names: readonly NodeName[])
 
 const look = (world: Hosts, name: NodeName): Promise<Seen> =>
   serverState(world, name).catch((error: unknown) => ({
-    ...{ why: because(error), stands: provesDown(error) ? 'out' : 'unknown' },
+    why: because(error),
+    stands: provesDown(error) ? 'out' : 'unknown',
   }))

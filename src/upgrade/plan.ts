@@ -45,8 +45,11 @@ export async function planUpgrade(world: World, flags: UpgradeFlags, by: string)
   const plan = upgrade(facts, {
     script,
     backup: {
-      ...{ store: store.where, encryption: file.encryption ?? 'none', way: 'files' },
-      ...{ objects: backupObjects(facts, 'files'), absent: facts.holds.absent },
+      store: store.where,
+      encryption: file.encryption ?? 'none',
+      way: 'files',
+      objects: backupObjects(facts, 'files'),
+      absent: facts.holds.absent,
     },
     agents: { ...file.upgrade.agents, soak: seconds(file.upgrade.agents.soak) },
     patience: patienceOf(file),

@@ -24,7 +24,8 @@ export function agentsInLog(object: string, verdicts: readonly LogVerdict[]): Ag
 export const agentsInRegistry = (object: string, body: unknown): AgentList => agentsOf(object, parseRegistry(body))
 
 const agentsOf = (object: string, registry: RegistrySummary): AgentList => ({
-  ...{ object, registry },
+  object,
+  registry,
   agents: new Map(registry.agents.map(({ id, hostname }) => [id, hostname])),
 })
 

@@ -99,7 +99,9 @@ async function verifyFlat(
     ...verification,
     reached: reachedOf(verification.findings, level),
     short: closed ? 'encrypted; use --identity FILE to check more' : undefined,
-    ...{ zookeeper: undefined, remarks: [], drilled: undefined },
+    zookeeper: undefined,
+    remarks: [],
+    drilled: undefined,
   }
 }
 
@@ -119,7 +121,11 @@ async function verifyDeep(
   const { zookeeper, remarks, findings: more, behind } = result()
   const findings = [...verification.findings, ...more]
   const opened = {
-    ...{ ...verification, findings, zookeeper, remarks, short: undefined },
+    ...verification,
+    findings,
+    zookeeper,
+    remarks,
+    short: undefined,
     ...(verification.manifest && { manifest: withBehind(verification.manifest, behind) }),
   }
   if (asked.level !== 'drilled' || findings.length > 0)

@@ -131,7 +131,11 @@ describe('the check names the host and both ids', () => {
 describe('agent forget', () => {
   const accepted = { accept: ['agent-may-return'], reason: 'scrapped in October' }
   const context: StepContext = {
-    ...{ run: 'r', part: 'forget/mark-gone', attempt: 1, token: 1, signal: new AbortController().signal },
+    run: 'r',
+    part: 'forget/mark-gone',
+    attempt: 1,
+    token: 1,
+    signal: new AbortController().signal,
     say: () => {},
   }
   function actionOf({ stages }: DcosPlan) {

@@ -18,13 +18,31 @@ import { scratch } from '../scratch.ts'
 
 /** As Marathon 1.8 tells an app: with its defaults, and with what runs. */
 const told = {
-  ...{ id: '/shop/web', cmd: './serve', instances: 2, cpus: 0.5, mem: 256, disk: 0, gpus: 0, executor: '' },
-  ...{ backoffFactor: 1.15, backoffSeconds: 1, maxLaunchDelaySeconds: 300, killSelection: 'YOUNGEST_FIRST' },
-  ...{ constraints: [], dependencies: [], labels: {}, requirePorts: false, role: 'slave_public' },
-  ...{ env: { DISK: '', disk: '0' }, upgradeStrategy: { minimumHealthCapacity: 1, maximumOverCapacity: 1 } },
+  id: '/shop/web',
+  cmd: './serve',
+  instances: 2,
+  cpus: 0.5,
+  mem: 256,
+  disk: 0,
+  gpus: 0,
+  executor: '',
+  backoffFactor: 1.15,
+  backoffSeconds: 1,
+  maxLaunchDelaySeconds: 300,
+  killSelection: 'YOUNGEST_FIRST',
+  constraints: [],
+  dependencies: [],
+  labels: {},
+  requirePorts: false,
+  role: 'slave_public',
+  env: { DISK: '', disk: '0' },
+  upgradeStrategy: { minimumHealthCapacity: 1, maximumOverCapacity: 1 },
   fetch: [{ uri: 'https://x.example/f', extract: true, executable: false, cache: false }],
   healthChecks: [{ protocol: 'HTTP', path: '/', portIndex: 0, gracePeriodSeconds: 300, ignoreHttp1xx: false }],
-  ...{ version: '2026-11-20T16:00:00.000Z', versionInfo: {}, tasksRunning: 2, deployments: [] },
+  version: '2026-11-20T16:00:00.000Z',
+  versionInfo: {},
+  tasksRunning: 2,
+  deployments: [],
 }
 const root = group.parse({ id: '/', groups: [{ id: '/shop', apps: [told] }] })
 
@@ -82,7 +100,8 @@ test('files are compared with what runs by app and field', async () => {
   })
 
   expect(diffApps(appsAndPodsIn(root), await readAppFiles([folder]))).toEqual({
-    ...{ added: ['/shop/new'], removed: [] },
+    added: ['/shop/new'],
+    removed: [],
     changed: [{ id: '/shop/web', fields: ['mem'] }],
   })
 })

@@ -8,7 +8,11 @@ import { fakeWorld } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'
 
 const app = {
-  ...{ id: '/shop/web', cmd: './serve', mem: 256, instances: 2, constraints: [['os', 'LIKE', 'windows']] },
+  id: '/shop/web',
+  cmd: './serve',
+  mem: 256,
+  instances: 2,
+  constraints: [['os', 'LIKE', 'windows']],
   healthChecks: [{ protocol: 'MESOS_HTTP', path: '/health', portIndex: 0 }],
 }
 

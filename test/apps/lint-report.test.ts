@@ -4,8 +4,14 @@ import type { LintFinding } from '../../src/apps/lint/lint.ts'
 import { lintText, sarif } from '../../src/apps/lint/report.ts'
 
 const finding = (more: Partial<LintFinding>): LintFinding => ({
-  ...{ rule: 'image-latest', severity: 'warning', app: '/shop/web', file: 'web.json', line: 7 },
-  ...{ path: 'container.docker.image', message: 'The image web:latest can change at any time.', suggestion: 'fix it' },
+  rule: 'image-latest',
+  severity: 'warning',
+  app: '/shop/web',
+  file: 'web.json',
+  line: 7,
+  path: 'container.docker.image',
+  message: 'The image web:latest can change at any time.',
+  suggestion: 'fix it',
   ...more,
 })
 const inText = (...findings: readonly LintFinding[]) => lintText(findings, 1, false)

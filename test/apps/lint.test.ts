@@ -15,7 +15,9 @@ import fc from '../fast-check.ts'
 
 const size = { cpus: 4, mem: 8192, disk: 100_000, gpus: 0 }
 const agent = (last: number, attributes: AgentOffers['attributes'], role = '*'): AgentOffers => ({
-  ...{ hostname: `10.0.0.${last}`, attributes, resources: [[role, size]] },
+  hostname: `10.0.0.${last}`,
+  attributes,
+  resources: [[role, size]],
 })
 const clusterOf = (...agents: readonly AgentOffers[]): LiveCluster => ({ agents, role: 'slave_public' })
 

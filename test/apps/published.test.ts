@@ -37,7 +37,8 @@ test.each(Object.entries(shapes))('%s has the findings that it deserves, in ever
 test('on a cluster that can run them all, no agent is missed', () => {
   const size = { cpus: 8, mem: 32_000, disk: 500_000, gpus: 1 }
   const agents = Array.from({ length: 15 }, (_, last) => ({
-    ...{ hostname: `10.0.0.${last}`, attributes: { rack: `r${last % 3}` } },
+    hostname: `10.0.0.${last}`,
+    attributes: { rack: `r${last % 3}` },
     resources: [[last === 0 ? 'slave_public' : '*', size]] as const,
   }))
   const found = Object.values(shapes).flatMap(({ definition }) => {

@@ -53,8 +53,12 @@ async function taken(
     absent: [],
   } as const
   await takeBackup.perform(action, fake.world, {
-    ...{ run: '2026-11-20T020000Z-7f3a', part: 'backup/take', attempt: 1, token: 0 },
-    ...{ signal: new AbortController().signal, say: () => {} },
+    run: '2026-11-20T020000Z-7f3a',
+    part: 'backup/take',
+    attempt: 1,
+    token: 0,
+    signal: new AbortController().signal,
+    say: () => {},
   })
   const { whole } = await listBackups(store, fake.world.file.cluster)
   return whole[0]?.objects[0]?.content
@@ -62,7 +66,11 @@ async function taken(
 
 test("ZooKeeper's files are exact at the zxid that the member has applied", async () => {
   expect(await taken('zookeeper-files', await zookeeperFiles())).toMatchObject({
-    ...{ kind: 'zookeeper-files', from: 'm2', serverVersion: '3.4.14', exactAt: '0x20000028f', transactions: 64 },
+    kind: 'zookeeper-files',
+    from: 'm2',
+    serverVersion: '3.4.14',
+    exactAt: '0x20000028f',
+    transactions: 64,
   })
 })
 
@@ -70,7 +78,11 @@ test('the files of a young ZooKeeper, which has only logs so far, can be restore
   const { archive } = await hotCopy(unpackedFixture('no-snapshot'))
 
   expect(await taken('zookeeper-files', archive)).toMatchObject({
-    ...{ exactAt: '0x20000028f', fuzzEnd: '0x0', znodesInSnapshot: 3, znodes: 411, transactions: 1072 },
+    exactAt: '0x20000028f',
+    fuzzEnd: '0x0',
+    znodesInSnapshot: 3,
+    znodes: 411,
+    transactions: 1072,
     largestZnode: { path: '/cosmos/package/cache', bytes: 4096 },
   })
 })
@@ -118,7 +130,8 @@ test('files that were copied while ZooKeeper got a new leader are not taken', as
 
 test('a replicated log is taken with what it holds', async () => {
   expect(await taken('replicated-logs', await replicatedLog('replicated_log.tar.gz'))).toMatchObject({
-    ...{ kind: 'replicated-logs', from: 'm2' },
+    kind: 'replicated-logs',
+    from: 'm2',
     logs: { replicated_log: { status: 'VOTING', begin: 77, end: 78 } },
   })
 })

@@ -49,13 +49,21 @@ async function taken() {
   const said: string[] = []
   await takeBackup.perform(
     {
-      ...{ do: 'take-backup', way: 'files', store: store.where, encryption: 'none', absent: [] },
+      do: 'take-backup',
+      way: 'files',
+      store: store.where,
+      encryption: 'none',
+      absent: [],
       objects: [{ name: 'replicated-log/m1.tar', what: 'replicated-logs', from: 'm1', orElse: ['m2', 'm3'] }],
     },
     fake.world,
     {
-      ...{ run: '2026-11-20T020000Z-7f3a', part: 'backup/take', attempt: 1, token: 0 },
-      ...{ signal: new AbortController().signal, say: text => said.push(text) },
+      run: '2026-11-20T020000Z-7f3a',
+      part: 'backup/take',
+      attempt: 1,
+      token: 0,
+      signal: new AbortController().signal,
+      say: text => said.push(text),
     },
   )
   const [manifest] = (await listBackups(store, fake.world.file.cluster)).whole
@@ -96,7 +104,8 @@ test('a log with holes is passed over, and the backup says how to repair it', as
   const { content, said } = await taken()
 
   expect(content).toMatchObject({
-    ...{ from: 'm2', behind: [] },
+    from: 'm2',
+    behind: [],
     incomplete: [{ from: 'm1', why: 'replicated_log: it lacks positions 13, 14' }],
   })
   expect(said).toContain('dcosctl restore --only replicated-log --node m1')

@@ -59,7 +59,11 @@ function take(fake: FakeWorld, objects: readonly PlannedObject[], more: Partial<
     absent,
   }
   const context: StepContext = {
-    ...{ run, part: 'backup/take', attempt: 1, token: 0, signal: new AbortController().signal },
+    run,
+    part: 'backup/take',
+    attempt: 1,
+    token: 0,
+    signal: new AbortController().signal,
     say: text => said.push(text),
     ...more,
   }

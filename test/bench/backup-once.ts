@@ -18,7 +18,10 @@ const hosts = openHosts({
   afterLogin: async () => {},
 })
 const writer = backupWriter({
-  ...{ store: await benchStore(s3), cluster, backup, encryption: 'none' },
+  store: await benchStore(s3),
+  cluster,
+  backup,
+  encryption: 'none',
   readBack: readBack === 'read-back',
   signedBy: 'nobody',
 })
@@ -31,7 +34,7 @@ try {
   const { exactAt, notes } = result()
   if (exactAt === undefined) throw new Error(`not exact: ${JSON.stringify(notes)}`)
   const finished = new Date().toISOString()
-  await writer.commit({ ...{ dcosctl: 'bench', started, finished, host: 'bench', way: 'files' }, absent: [] })
+  await writer.commit({ dcosctl: 'bench', started, finished, host: 'bench', way: 'files', absent: [] })
   process.stdout.write(`${JSON.stringify({ bytes: object.bytes, plainBytes: object.plainBytes })}\n`)
 } finally {
   await hosts.close()

@@ -34,7 +34,13 @@ const definition = (index: number) => ({
     ],
   },
   networks: [{ mode: 'container/bridge' }],
-  ...{ cpus: 0.5, mem: 512, disk: 0, gpus: 0, instances: sizes.tasksOfApp, executor: '', role: 'slave_public' },
+  cpus: 0.5,
+  mem: 512,
+  disk: 0,
+  gpus: 0,
+  instances: sizes.tasksOfApp,
+  executor: '',
+  role: 'slave_public',
   env: Object.fromEntries(Array.from({ length: 12 }, (_, at) => [`SETTING_${at}`, `value ${at} of service ${index}`])),
   labels: { TEAM: `team-${index % 50}`, HAPROXY_GROUP: 'external' },
   healthChecks: [
@@ -46,16 +52,17 @@ const definition = (index: number) => ({
   ],
   upgradeStrategy: { minimumHealthCapacity: 0.8, maximumOverCapacity: 0.2 },
   unreachableStrategy: { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 },
-  ...{ backoffSeconds: 1, backoffFactor: 1.15, maxLaunchDelaySeconds: 300, killSelection: 'YOUNGEST_FIRST' },
+  backoffSeconds: 1,
+  backoffFactor: 1.15,
+  maxLaunchDelaySeconds: 300,
+  killSelection: 'YOUNGEST_FIRST',
   version: '2026-11-20T02:00:00.000Z',
   versionInfo: { lastScalingAt: '2026-11-20T02:00:00.000Z', lastConfigChangeAt: '2026-11-20T02:00:00.000Z' },
-  ...{
-    tasksStaged: 0,
-    tasksRunning: sizes.tasksOfApp,
-    tasksHealthy: sizes.tasksOfApp,
-    tasksUnhealthy: 0,
-    deployments: [],
-  },
+  tasksStaged: 0,
+  tasksRunning: sizes.tasksOfApp,
+  tasksHealthy: sizes.tasksOfApp,
+  tasksUnhealthy: 0,
+  deployments: [],
 })
 const apps = Array.from({ length: sizes.apps }, (_, index) => definition(index))
 const since = '2026-11-20T02:00:00.000Z'
@@ -66,16 +73,27 @@ const podStatus = (index: number) => {
   const { env: environment, labels, container } = definition(index)
   const resources = { cpus: 0.5, mem: 512, disk: 0, gpus: 0 }
   const containers = ['server', 'proxy'].map(name => ({
-    ...{ name, resources, environment, image: { kind: 'DOCKER', id: container.docker.image } },
+    name,
+    resources,
+    environment,
+    image: { kind: 'DOCKER', id: container.docker.image },
     endpoints: [{ name: 'http', containerPort: 8080, hostPort: 0, protocol: ['tcp'], labels: {} }],
     healthCheck: { http: { endpoint: 'http', path: '/health' }, gracePeriodSeconds: 300, intervalSeconds: 60 },
   }))
   const instances = Array.from({ length: sizes.tasksOfApp }, (_, at) => ({
     id: `team-${index % 50}_pod-${index}.instance-6c1e5a0e-1f0f-4b7e-9f4e-2c8f0d1a7b5${at}`,
-    ...{ status: 'STABLE', agentHostname: `10.0.${index % 256}.${at}`, agentId: '68f22737-S1', resources, ...changes },
+    status: 'STABLE',
+    agentHostname: `10.0.${index % 256}.${at}`,
+    agentId: '68f22737-S1',
+    resources,
+    ...changes,
     networks: [{ name: 'dcos', addresses: [`9.0.${index % 256}.${at}`] }],
     containers: containers.map(({ name }) => ({
-      ...{ name, status: 'TASK_RUNNING', conditions: [healthy], resources, ...changes },
+      name,
+      status: 'TASK_RUNNING',
+      conditions: [healthy],
+      resources,
+      ...changes,
       containerId: `team-${index % 50}_pod-${index}.instance-6c1e5a0e-1f0f-4b7e-9f4e-2c8f0d1a7b5${at}.${name}`,
       endpoints: [{ name: 'http', allocatedHostPort: 31_000 + at, healthy: true }],
     })),

@@ -197,11 +197,9 @@ describe('apps-no-worse', () => {
   test('an app that lacks a task, and one with an unhealthy task, hold the next agent back', async () => {
     expect(await ask(web({}))).toMatchObject({ well: true })
     expect(await ask(web({ tasksRunning: 2 }))).toMatchObject({
-      ...{
-        well: false,
-        saw: '/web lacks 1 of 3',
-        wanted: 'no app lacks more tasks than before',
-      },
+      well: false,
+      saw: '/web lacks 1 of 3',
+      wanted: 'no app lacks more tasks than before',
     })
     expect(await ask(web({ tasksUnhealthy: 2 }))).toMatchObject({ well: false })
   })

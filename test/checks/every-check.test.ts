@@ -78,7 +78,8 @@ test.each(checks.filter(({ ask }) => ![...ofNoNode, ...ofRealNodes, ...ofTwoVers
 
 test('a backup from the disks is not well on a cluster that is well', async () => {
   expect(await verdictOf(fakeWorld(), every['zookeeper-at-rest'])).toMatchObject({
-    ...{ well: false, saw: 'ZooKeeper has a quorum again' },
+    well: false,
+    saw: 'ZooKeeper has a quorum again',
     remedy: 'take a normal backup:  dcosctl backup',
   })
 })

@@ -148,7 +148,8 @@ describe('hosts-ready', () => {
     ['overlay log: not recovered', 'm2', { overlayRecovered: 0 }],
   ])('%s stops an upgrade', async (says, node, change) => {
     expect(await ask(fake => Object.assign(fake.node(node), change))).toMatchObject({
-      ...{ well: false, saw: `${node} has a problem with its ${says}` },
+      well: false,
+      saw: `${node} has a problem with its ${says}`,
     })
   })
 
@@ -211,7 +212,8 @@ describe('attributes-kept', () => {
 
   test('an agent that is down is not held back, and not called unchanged', async () => {
     expect(await ask(node => Object.assign(node, { flags: undefined }))).toMatchObject({
-      ...{ well: true, saw: 'not compared: the agent on a1 is not running' },
+      well: true,
+      saw: 'not compared: the agent on a1 is not running',
     })
   })
 

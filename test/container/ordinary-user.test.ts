@@ -20,7 +20,10 @@ test('an ordinary user is told at once that the light lab can’t run', () => {
   chmodSync(folder, 0o755)
   const script = readFileSync(join(repository, 'test/lab/light/can-run.sh'), 'utf8')
   const { status, stdout, error } = spawnSync('sh', ['-c', script], {
-    ...{ cwd: '/', env: { PATH: `${folder}:/usr/bin:/bin` }, encoding: 'utf8', timeout: 20_000 },
+    cwd: '/',
+    env: { PATH: `${folder}:/usr/bin:/bin` },
+    encoding: 'utf8',
+    timeout: 20_000,
     ...(process.getuid?.() === 0 ? { uid: nobody, gid: nobody } : {}),
   })
 

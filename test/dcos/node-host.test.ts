@@ -50,19 +50,37 @@ unit dcos-metronome=NRestarts=0 ExecMainStartTimestampMonotonic=0
 
 test('everything that a host says is read', () => {
   expect(readNodeHost(said)).toEqual({
-    ...{ brokenSwap: 'install_progress', systemd: 219, os: 'centos', memoryKib: 16_266_364, swappedKib: 2048 },
+    brokenSwap: 'install_progress',
+    systemd: 219,
+    os: 'centos',
+    memoryKib: 16_266_364,
+    swappedKib: 2048,
     // DC/OS' own check knows more than the kernel.
     clock: { isInSync: false, says: 'clock is off by 212 ms' },
     disks: [
       { folder: '/', kib: 8_376_320, freeKib: 4_119_552, mount: '/' },
       { folder: '/var/lib/dcos', kib: 104_806_400, freeKib: 9_000_000, mount: '/var/lib/my disk' },
     ],
-    ...{ noexec: ['/tmp'], hasIpset: true, lacksIpv6: true, mode: 'permissive', mesosStarts: 4 },
+    noexec: ['/tmp'],
+    hasIpset: true,
+    lacksIpv6: true,
+    mode: 'permissive',
+    mesosStarts: 4,
     // ZooKeeper's journal was too long to be read to its end: what was not found may be in the rest.
-    ...{ slowSyncs: 12, tooLarge: undefined, outOfMemory: 0, blocked: 3, kernelMemory: 0 },
+    slowSyncs: 12,
+    tooLarge: undefined,
+    outOfMemory: 0,
+    blocked: 3,
+    kernelMemory: 0,
     authorities: [{ subject: 'O=Orchard, CN=DC/OS Root CA', until: expect.any(Date) }],
-    ...{ hasUsualPassword: true, updates: ['yum-cron.service'], unwanted: ['firewalld', 'nscd'] },
-    ...{ docker: '19.03.13', isDockerHeld: false, dockerAnswers: false, readable: [], iamRanges: 0 },
+    hasUsualPassword: true,
+    updates: ['yum-cron.service'],
+    unwanted: ['firewalld', 'nscd'],
+    docker: '19.03.13',
+    isDockerHeld: false,
+    dockerAnswers: false,
+    readable: [],
+    iamRanges: 0,
     trips: { '10.0.0.12': 0.274 },
     starts: {
       'dcos-exhibitor': { last: 8_127_361, restarts: undefined },
@@ -73,8 +91,16 @@ test('everything that a host says is read', () => {
 
 test('what a host does not tell is not known, and not taken for healthy', () => {
   expect(readNodeHost('Welcome!\nclock=\niam=silent\nkernel-journal=0 0 0 ended 127\n')).toMatchObject({
-    ...{ systemd: undefined, clock: undefined, memoryKib: undefined, swappedKib: undefined, disks: [] },
-    ...{ slowSyncs: undefined, outOfMemory: undefined, hasUsualPassword: undefined, iamRanges: 'silent', starts: {} },
+    systemd: undefined,
+    clock: undefined,
+    memoryKib: undefined,
+    swappedKib: undefined,
+    disks: [],
+    slowSyncs: undefined,
+    outOfMemory: undefined,
+    hasUsualPassword: undefined,
+    iamRanges: 'silent',
+    starts: {},
   })
 })
 

@@ -22,7 +22,9 @@ test('apps are told by name; what Marathon changes by itself is no difference', 
     { kind: 'Marathon apps', name: '/shop/new', change: 'added', fields: [] },
     { kind: 'Marathon apps', name: '/shop/old', change: 'removed', fields: [] },
     {
-      ...{ kind: 'Marathon apps', name: '/shop/web', change: 'changed' },
+      kind: 'Marathon apps',
+      name: '/shop/web',
+      change: 'changed',
       fields: [{ field: 'instances', before: '1', after: '3' }],
     },
   ])

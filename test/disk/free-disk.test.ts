@@ -23,7 +23,11 @@ import { containers, runs, UsedNode } from './used-node.ts'
 type FreeDisk = Extract<Action, { do: 'free-disk' }>
 
 const context: StepContext = {
-  ...{ run: 'r', part: 'delete/images', attempt: 1, token: 1, signal: new AbortController().signal },
+  run: 'r',
+  part: 'delete/images',
+  attempt: 1,
+  token: 1,
+  signal: new AbortController().signal,
   say: () => {},
 }
 

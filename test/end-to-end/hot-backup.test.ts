@@ -34,8 +34,12 @@ const znode = z.object({
   path: z.string(),
   dataBase64: z.string().nullable(),
   stat: z.object({
-    ...{ czxid: z.string(), mzxid: z.string(), pzxid: z.string(), ephemeralOwner: z.string() },
-    ...{ version: z.number(), aversion: z.number() },
+    czxid: z.string(),
+    mzxid: z.string(),
+    pzxid: z.string(),
+    ephemeralOwner: z.string(),
+    version: z.number(),
+    aversion: z.number(),
   }),
 })
 

@@ -107,7 +107,8 @@ export async function serverOfSession(lab: Lab, session: string): Promise<string
 const apps = z.object({
   apps: z.array(
     z.object({
-      ...{ id: z.string(), instances: z.number() },
+      id: z.string(),
+      instances: z.number(),
       tasks: z.array(z.object({ id: z.string(), slaveId: z.string(), state: z.string() })),
     }),
   ),

@@ -19,14 +19,21 @@ const why = labUnavailable({ s3: false })
 const [opening = '', , verifying = '', restoring = ''] = fenced(page('runbooks/without-dcosctl.md'), 'sh')
 
 const znode = z.object({
-  ...{ path: z.string(), dataBase64: z.string(), ephemeralOwner: z.string() },
-  ...{ czxid: z.string(), mzxid: z.string(), pzxid: z.string(), version: z.number(), aversion: z.number() },
+  path: z.string(),
+  dataBase64: z.string(),
+  ephemeralOwner: z.string(),
+  czxid: z.string(),
+  mzxid: z.string(),
+  pzxid: z.string(),
+  version: z.number(),
+  aversion: z.number(),
 })
 type Znode = z.output<typeof znode>
 /** As `inspect` prints it. */
 const znodeLine = z
   .object({
-    ...{ path: z.string(), dataBase64: z.string().nullable() },
+    path: z.string(),
+    dataBase64: z.string().nullable(),
     stat: znode.omit({ path: true, dataBase64: true }),
   })
   .transform(({ path, dataBase64, stat }) => ({ path, dataBase64: dataBase64 ?? '', ...stat }))

@@ -27,8 +27,10 @@ export function sceneOf(lab: Lab): OpenScene {
     hasKeyAlready(join(desk.home, '.local/state'))
     const file = clusterFileOf(lab, '/srv/backups')
     const ssh = {
-      ...{ ...file.ssh, connectWithin: '20s' },
-      ...{ identities: ['~/.ssh/dcos'], knownHosts: ['~/.ssh/known_hosts'] },
+      ...file.ssh,
+      connectWithin: '20s',
+      identities: ['~/.ssh/dcos'],
+      knownHosts: ['~/.ssh/known_hosts'],
     }
     const patience = { cluster: { ...enough, within: '1m' }, master: enough, agent: enough }
     writeFileSync(

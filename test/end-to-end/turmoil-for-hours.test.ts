@@ -32,7 +32,10 @@ describe('whatever happens to the masters, commands end as they should', unless(
     const say = (text: string) => process.stdout.write(`${text}\n`)
 
     const { told, broken, afterwards } = await turmoilOn(lab, join(root, `store-${seed}`), {
-      ...{ seed, seconds: round, typists: 4, say },
+      seed,
+      seconds: round,
+      typists: 4,
+      say,
     })
 
     expect(broken.join('\n\n')).toBe('')

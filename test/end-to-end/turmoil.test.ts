@@ -25,7 +25,9 @@ describe('while masters fail and an upgrade runs', unless(labUnavailable({ s3: f
     const log: string[] = []
 
     const { told, broken, afterwards } = await turmoilOn(lab, join(root, 'store'), {
-      ...{ seed: 1, seconds: 120, typists: 2 },
+      seed: 1,
+      seconds: 120,
+      typists: 2,
       say: text => log.push(text),
     })
 

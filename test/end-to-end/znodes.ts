@@ -27,7 +27,9 @@ async function walk(path: string): Promise<void> {
       mzxid: hex(stat.mzxid),
       pzxid: hex(stat.pzxid),
       ephemeralOwner: hex(stat.ephemeralOwner),
-      ...{ version, aversion, numChildren },
+      version,
+      aversion,
+      numChildren,
     })}\n`,
   )
   await Promise.all(children.map(child => walkIfThere(path === '/' ? `/${child}` : `${path}/${child}`)))

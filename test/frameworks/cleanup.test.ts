@@ -9,16 +9,28 @@ import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { reservedFor } from './reserved.ts'
 
 const kafka: Framework = {
-  ...{ name: '/data/kafka', key: 'data__kafka', state: 'unknown', isConnected: false, removedAt: null, tasks: 0 },
-  ...{ reservations: [], sharedBy: [] },
+  name: '/data/kafka',
+  key: 'data__kafka',
+  state: 'unknown',
+  isConnected: false,
+  removedAt: null,
+  tasks: 0,
+  reservations: [],
+  sharedBy: [],
   znodes: {
-    ...{ path: '/dcos-service-data__kafka', znodes: 3, bytes: 10, held: 0 },
-    ...{ created: '2026-03-02T09:00:00.000Z', changed: '2026-11-20T02:11:00.000Z' },
+    path: '/dcos-service-data__kafka',
+    znodes: 3,
+    bytes: 10,
+    held: 0,
+    created: '2026-03-02T09:00:00.000Z',
+    changed: '2026-11-20T02:11:00.000Z',
   },
 }
 
 const seen = (framework: Framework, unreadable: readonly string[] = []) => ({
-  ...{ frameworks: [framework], agentsAway: 0, znodes: { unreadable, upTo: 1n } },
+  frameworks: [framework],
+  agentsAway: 0,
+  znodes: { unreadable, upTo: 1n },
 })
 
 describe('frameworks cleanup', () => {
@@ -44,12 +56,18 @@ describe('frameworks cleanup', () => {
 
 describe('the steps on an agent', () => {
   const context: StepContext = {
-    ...{ run: 'r', part: 'volumes/a1', attempt: 1, token: 1, signal: new AbortController().signal },
+    run: 'r',
+    part: 'volumes/a1',
+    attempt: 1,
+    token: 1,
+    signal: new AbortController().signal,
     say: () => {},
   }
   const of = { framework: 'kafka', agent: '68f22737-S0', roles: ['kafka-role'] }
   const destroying: Extract<Action, { do: 'destroy-volumes' }> = {
-    ...{ do: 'destroy-volumes', ...of, volumes: [{ id: 'volume-1', mib: 1024 }] },
+    do: 'destroy-volumes',
+    ...of,
+    volumes: [{ id: 'volume-1', mib: 1024 }],
   }
   const unreserving: Extract<Action, { do: 'unreserve' }> = { do: 'unreserve', ...of }
   const others = reservedFor('spark-role', ['volume-1'])

@@ -12,8 +12,13 @@ import { reservedFor } from './reserved.ts'
 const znodesOf = (key: string, more: Partial<ServiceZnodes> = {}): readonly [string, ServiceZnodes] => [
   key,
   {
-    ...{ path: `/dcos-service-${key}`, znodes: 120, bytes: 1_300_000, held: 0 },
-    ...{ created: '2026-03-02T09:00:00.000Z', changed: '2026-11-20T02:11:00.000Z', ...more },
+    path: `/dcos-service-${key}`,
+    znodes: 120,
+    bytes: 1_300_000,
+    held: 0,
+    created: '2026-03-02T09:00:00.000Z',
+    changed: '2026-11-20T02:11:00.000Z',
+    ...more,
   },
 ]
 
@@ -33,10 +38,16 @@ describe('what a framework left behind', () => {
 
     expect(others).toEqual([])
     expect(kafka).toMatchObject({
-      ...{ name: '/data/kafka', key: 'data__kafka', state: 'inactive', sharedBy: [] },
+      name: '/data/kafka',
+      key: 'data__kafka',
+      state: 'inactive',
+      sharedBy: [],
       reservations: [
         {
-          ...{ hostname: '127.0.0.21', cpus: 1, mem: 512, disk: 1024 },
+          hostname: '127.0.0.21',
+          cpus: 1,
+          mem: 512,
+          disk: 1024,
           volumes: [{ id: 'volume-1', role: 'data__kafka-role', mib: 1024 }],
         },
         { hostname: '127.0.0.22', cpus: 1, disk: 0, volumes: [] },

@@ -5,7 +5,11 @@ import type { JsonObject } from '../lab/services/json.ts'
 export function reservedFor(role: string, volumes: readonly string[] = []): readonly JsonObject[] {
   const by = { principal: 'dcos_marathon' }
   const of = (name: string, value: number): JsonObject => ({
-    ...{ name, type: 'SCALAR', scalar: { value }, role, reservation: by },
+    name,
+    type: 'SCALAR',
+    scalar: { value },
+    role,
+    reservation: by,
     reservations: [{ type: 'DYNAMIC', role, ...by }],
   })
   return [

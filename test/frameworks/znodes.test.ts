@@ -40,8 +40,12 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
     return top
   }
   const context = (token = 1) => ({
-    ...{ run: 'run-1', part: 'znodes/delete', attempt: 1, token },
-    ...{ signal: new AbortController().signal, say: () => {} },
+    run: 'run-1',
+    part: 'znodes/delete',
+    attempt: 1,
+    token,
+    signal: new AbortController().signal,
+    say: () => {},
   })
   async function actionFor(name: string): Promise<Extract<Action, { do: 'delete-service-znodes' }>> {
     const { znodes } = await surveyFrameworks(world)

@@ -8,8 +8,17 @@ import { fakeWorld } from '../fake-world.ts'
 const hostile = `/a"b'<c>&\n\u0000\u001b[31m\ud800\uffff]]>\\é`
 
 const check = (id: string, more: Partial<CheckResult>): CheckResult => ({
-  ...{ id, title: '', category: 'apps', severity: 'error', healthy: false, saw: hostile, wanted: 'no <app>' },
-  ...{ remedy: null, source: '', seconds: 0.25, ...more },
+  id,
+  title: '',
+  category: 'apps',
+  severity: 'error',
+  healthy: false,
+  saw: hostile,
+  wanted: 'no <app>',
+  remedy: null,
+  source: '',
+  seconds: 0.25,
+  ...more,
 })
 const checks = [
   check('apps-healthy', { remedy: `look at ${hostile}` }),

@@ -7,8 +7,12 @@ type Seen = Parameters<typeof whatNext>[0]
 const backup = '2026-11-20T020000Z-7f3a'
 const now = new Date('2026-11-20T05:00:00Z')
 const master: Seen['masters'][number] = {
-  ...{ name: 'm1', address: '127.0.0.11', leads: [] },
-  ...{ version: { value: '2.1.1' }, zookeeper: { value: 'follower' }, mesos: { value: 'standby' } },
+  name: 'm1',
+  address: '127.0.0.11',
+  leads: [],
+  version: { value: '2.1.1' },
+  zookeeper: { value: 'follower' },
+  mesos: { value: 'standby' },
   marathon: { value: 'standby' },
 }
 const healthy: Seen = {

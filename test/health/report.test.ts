@@ -75,9 +75,15 @@ describe('asking', () => {
 
 describe('showing', () => {
   const long: CheckResult = {
-    ...{ id: 'agents-registered', title: 'Mesos: every agent is active', seconds: 1 },
-    ...{ category: 'agents', severity: 'error', source: '' },
-    ...{ healthy: false, wanted: '12 active', remedy: 'check the agent:  journalctl -u dcos-mesos-slave' },
+    id: 'agents-registered',
+    title: 'Mesos: every agent is active',
+    seconds: 1,
+    category: 'agents',
+    severity: 'error',
+    source: '',
+    healthy: false,
+    wanted: '12 active',
+    remedy: 'check the agent:  journalctl -u dcos-mesos-slave',
     saw: `${Array.from({ length: 40 }, (_, index) => `agent-${index}`).join(', ')} not active`,
   }
 

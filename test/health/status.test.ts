@@ -20,8 +20,12 @@ const now = new Date('2026-11-20T05:00:00Z')
 const newest = { backup: '2026-11-20T020000Z-7f3a', finished: '2026-11-20T02:00:00Z', host: 'control' }
 
 const master: ClusterStatus['masters'][number] = {
-  ...{ name: 'm1', address: '127.0.0.11', leads: ['zookeeper', 'marathon', 'mesos'] },
-  ...{ version: { value: '2.1.1' }, zookeeper: { value: 'leader' }, mesos: { value: 'leader' } },
+  name: 'm1',
+  address: '127.0.0.11',
+  leads: ['zookeeper', 'marathon', 'mesos'],
+  version: { value: '2.1.1' },
+  zookeeper: { value: 'leader' },
+  mesos: { value: 'leader' },
   marathon: { value: 'leader' },
 }
 const used = { cpus: 0.175, memory: 0.05, disk: 0 }

@@ -315,7 +315,8 @@ describe('simulated services on loopback', unless(reason), () => {
       listAt({ steps: await recorded('steps') }, 'steps').map(step => [textAt(step, 'name'), step]),
     )
     const answerOf = (name: string) => ({
-      ...{ status: numberAt(answers.get(name), 'status'), text: textAt(answers.get(name), 'body') },
+      status: numberAt(answers.get(name), 'status'),
+      text: textAt(answers.get(name), 'body'),
     })
     /** Of the one agent that is drained. */
     const drainIn = (found: readonly Json[]) =>

@@ -12,19 +12,27 @@ const version = '3.4.14'
 /** The server, and what it needs to start; its sha256 pins each. */
 const jars = [
   {
-    ...{ organisation: 'org.apache.zookeeper', name: 'zookeeper', revision: version },
+    organisation: 'org.apache.zookeeper',
+    name: 'zookeeper',
+    revision: version,
     sha256: '23ef2bf90c8ca233f68bf3c24ab69947fc7b38e8c8b9327f5c2fd9140ae7aecf',
   },
   {
-    ...{ organisation: 'org.slf4j', name: 'slf4j-api', revision: '1.7.25' },
+    organisation: 'org.slf4j',
+    name: 'slf4j-api',
+    revision: '1.7.25',
     sha256: '18c4a0095d5c1da6b817592e767bb23d29dd2f560ad74df75ff3961dbde25b79',
   },
   {
-    ...{ organisation: 'org.slf4j', name: 'slf4j-log4j12', revision: '1.7.25' },
+    organisation: 'org.slf4j',
+    name: 'slf4j-log4j12',
+    revision: '1.7.25',
     sha256: 'ddb343954deb6f046f862606c534178730c02ed23d0b7f6ca1012c1e3fa74273',
   },
   {
-    ...{ organisation: 'log4j', name: 'log4j', revision: '1.2.17' },
+    organisation: 'log4j',
+    name: 'log4j',
+    revision: '1.2.17',
     sha256: '1d31696445697720527091754369082a6651bd49781b6005deb94e56753406f9',
   },
 ]
@@ -74,7 +82,8 @@ function download(): void {
     const target = ['-retrieve', join(building, '[artifact]-[revision].[ext]')]
     const out = openSync(log, 'w')
     const { status, error } = spawnSync('java', ['-jar', ivy, ...source, ...target], {
-      ...{ stdio: ['ignore', out, out], timeout: seconds * 1000 },
+      stdio: ['ignore', out, out],
+      timeout: seconds * 1000,
     })
     closeSync(out)
     if (status !== 0) throw new Error(`ivy failed (${error?.message ?? `exit ${status}`}); its log: ${log}`)

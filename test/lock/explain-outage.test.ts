@@ -10,13 +10,14 @@ import { fakeWorld } from '../fake-world.ts'
 
 const upgrading = async () => {
   throw new Busy({
-    ...{
-      format: 1,
-      run: '2026-11-27T014500Z-046a',
-      runbook: 'upgrade',
-      cluster: 'aa11bb22-0000-4000-8000-00000000cafe',
-    },
-    ...{ who: { user: 'ana', host: 'desk', pid: 1 }, since: '2026-11-27T01:45:00.000Z', state: 'running', token: 1 },
+    format: 1,
+    run: '2026-11-27T014500Z-046a',
+    runbook: 'upgrade',
+    cluster: 'aa11bb22-0000-4000-8000-00000000cafe',
+    who: { user: 'ana', host: 'desk', pid: 1 },
+    since: '2026-11-27T01:45:00.000Z',
+    state: 'running',
+    token: 1,
   })
 }
 const nobody = async () => undefined

@@ -12,16 +12,35 @@ const all = ['app-server-production', 'app-server-testing', 'demo-nginx', 'pytho
 
 /** As Marathon 1.8 and later tell an app that runs: mesosphere/marathon, docs of GET /v2/apps. */
 const asTold = (app: Definition): Definition => ({
-  ...{ acceptedResourceRoles: ['*'], backoffFactor: 1.15, backoffSeconds: 1, cpus: 1, disk: 0, executor: '', gpus: 0 },
-  ...{ instances: 1, killSelection: 'YOUNGEST_FIRST', labels: {}, maxLaunchDelaySeconds: 300, mem: 128 },
+  acceptedResourceRoles: ['*'],
+  backoffFactor: 1.15,
+  backoffSeconds: 1,
+  cpus: 1,
+  disk: 0,
+  executor: '',
+  gpus: 0,
+  instances: 1,
+  killSelection: 'YOUNGEST_FIRST',
+  labels: {},
+  maxLaunchDelaySeconds: 300,
+  mem: 128,
   networks: [{ mode: 'host' }],
-  ...{ requirePorts: false, role: 'slave_public', constraints: [], dependencies: [], env: {} },
+  requirePorts: false,
+  role: 'slave_public',
+  constraints: [],
+  dependencies: [],
+  env: {},
   unreachableStrategy: { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 },
   upgradeStrategy: { minimumHealthCapacity: 1, maximumOverCapacity: 1 },
   ...definitionOf(app),
   version: '2026-11-20T16:05:03.113Z',
   versionInfo: { lastScalingAt: '2026-11-20T16:05:03.113Z', lastConfigChangeAt: '2026-11-20T16:05:03.113Z' },
-  ...{ tasksStaged: 0, tasksRunning: 1, tasksHealthy: 0, tasksUnhealthy: 0, tasks: [], deployments: [{ id: 'd1' }] },
+  tasksStaged: 0,
+  tasksRunning: 1,
+  tasksHealthy: 0,
+  tasksUnhealthy: 0,
+  tasks: [],
+  deployments: [{ id: 'd1' }],
 })
 
 describe.each(all)('%s', name => {
@@ -89,7 +108,8 @@ describe('what differs', () => {
   test('is not a service port that Marathon chose, and is one that was asked for', () => {
     const chosen = [{ port: 10004, protocol: 'tcp', labels: {}, name: 'default' }]
     const mapped = (servicePort?: number): Definition => ({
-      ...{ id: '/a', networks: [{ mode: 'container/bridge' }] },
+      id: '/a',
+      networks: [{ mode: 'container/bridge' }],
       container: { portMappings: [{ containerPort: 80, ...(servicePort === undefined ? {} : { servicePort }) }] },
     })
 
@@ -115,16 +135,22 @@ describe('what differs', () => {
 
   test('is not whether uris or fetch, ports or portDefinitions, docker’s network or networks are told', () => {
     const old: Definition = {
-      ...{ id: '/a', uris: ['http://x/y.tgz'], ports: [10000], fetch: [{ uri: 'http://x/y.tgz' }] },
+      id: '/a',
+      uris: ['http://x/y.tgz'],
+      ports: [10000],
+      fetch: [{ uri: 'http://x/y.tgz' }],
       portDefinitions: [{ port: 10000 }],
       container: { type: 'DOCKER', docker: { image: 'n', network: 'BRIDGE', portMappings: [{ containerPort: 80 }] } },
     }
     const now: Definition = {
-      ...{ id: '/a', fetch: [{ uri: 'http://x/y.tgz', extract: true, executable: false, cache: false }] },
+      id: '/a',
+      fetch: [{ uri: 'http://x/y.tgz', extract: true, executable: false, cache: false }],
       portDefinitions: [{ port: 10000, protocol: 'tcp', labels: {}, name: 'default' }],
       networks: [{ mode: 'container/bridge' }],
       container: {
-        ...{ type: 'DOCKER', volumes: [], docker: { image: 'n', privileged: false, parameters: [] } },
+        type: 'DOCKER',
+        volumes: [],
+        docker: { image: 'n', privileged: false, parameters: [] },
         portMappings: [{ containerPort: 80, hostPort: 0, protocol: 'tcp', labels: {} }],
       },
     }
@@ -164,7 +190,9 @@ describe('what has to be seen to', () => {
     expect(needsOf(published('app-server-production'), undefined)).toEqual(['the secret token in the secret store'])
     expect(needsOf(published('webserver'), undefined)).toEqual(['resources of the role slave_public'])
     const resident: Definition = {
-      ...{ id: '/db', role: 'dev', residency: { taskLostBehavior: 'WAIT_FOREVER' } },
+      id: '/db',
+      role: 'dev',
+      residency: { taskLostBehavior: 'WAIT_FOREVER' },
       container: { type: 'MESOS', volumes: [{ containerPath: 'data', persistent: { size: 100 } }] },
     }
     expect(needsOf(resident, 'dev')).toEqual([expect.stringContaining('persistent volumes')])

@@ -34,7 +34,10 @@ test('ports may be added, not taken away', () => {
 
 test('disks are told apart by their folder, as make_disk_resources.py writes them', () => {
   const disk = (value: number, root?: string) => ({
-    ...{ name: 'disk', role: '*', type: 'SCALAR', scalar: { value } },
+    name: 'disk',
+    role: '*',
+    type: 'SCALAR',
+    scalar: { value },
     ...(root && { disk: { source: { type: 'MOUNT', mount: { root } } } }),
   })
   const was = JSON.stringify([disk(900, '/dcos/volume0'), disk(4000)])

@@ -9,7 +9,9 @@ test('an agent that has not come back since the leader changed is listed, inacti
   const body = await readFile(answer)
   const registry = Buffer.from('{}')
   const ask = async ({ path }: { readonly path: string }) => ({
-    ...{ status: 200, headers: {}, body: path === '/slaves' ? body : registry },
+    status: 200,
+    headers: {},
+    body: path === '/slaves' ? body : registry,
   })
   const leader = { says: 'Mesos on m3', ask }
 

@@ -10,13 +10,27 @@ const [told] = jobs.parse([
     description: 'Sums up the day',
     labels: {},
     run: {
-      ...{ cmd: 'report', cpus: 0.1, mem: 32, disk: 0, env: { TOKEN: 'hunter2' }, artifacts: [], volumes: [] },
-      ...{ maxLaunchDelay: 3600, placement: { constraints: [] }, restart: { policy: 'NEVER' }, secrets: {} },
+      cmd: 'report',
+      cpus: 0.1,
+      mem: 32,
+      disk: 0,
+      env: { TOKEN: 'hunter2' },
+      artifacts: [],
+      volumes: [],
+      maxLaunchDelay: 3600,
+      placement: { constraints: [] },
+      restart: { policy: 'NEVER' },
+      secrets: {},
     },
     schedules: [
       {
-        ...{ id: 'nightly', cron: '15 2 * * *', timezone: 'UTC', startingDeadlineSeconds: 900 },
-        ...{ concurrencyPolicy: 'ALLOW', enabled: true, nextRunAt: '2026-11-28T02:15:00.000+0000' },
+        id: 'nightly',
+        cron: '15 2 * * *',
+        timezone: 'UTC',
+        startingDeadlineSeconds: 900,
+        concurrencyPolicy: 'ALLOW',
+        enabled: true,
+        nextRunAt: '2026-11-28T02:15:00.000+0000',
       },
     ],
     historySummary: { successCount: 7 },
@@ -28,8 +42,10 @@ const job = (more: object = {}): Job => {
   return parsed
 }
 const written = job({
-  ...{ labels: undefined, run: { cmd: 'report', cpus: 0.1, mem: 32, env: { TOKEN: 'hunter2' } } },
-  ...{ schedules: [{ id: 'nightly', cron: '15 2 * * *' }], historySummary: undefined },
+  labels: undefined,
+  run: { cmd: 'report', cpus: 0.1, mem: 32, env: { TOKEN: 'hunter2' } },
+  schedules: [{ id: 'nightly', cron: '15 2 * * *' }],
+  historySummary: undefined,
 })
 
 test('a job is the same after Metronome has added what it adds', () => {
@@ -45,7 +61,8 @@ test('it is sent without schedules and history; a schedule without its next run'
 describe('what differs', () => {
   test('is told by field and by schedule, without a value', () => {
     const other = job({
-      ...{ description: 'another', run: { cmd: 'report --all', cpus: 0.1, mem: 32, env: { TOKEN: 'swordfish' } } },
+      description: 'another',
+      run: { cmd: 'report --all', cpus: 0.1, mem: 32, env: { TOKEN: 'swordfish' } },
       schedules: [{ id: 'hourly', cron: '0 * * * *' }],
     })
 

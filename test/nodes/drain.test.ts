@@ -77,11 +77,16 @@ describe('the plan', () => {
 
   test('knows apps that can run nowhere else, and those that need more than is left', () => {
     const task = (agent: string, digit: number, app: string) => ({
-      ...{ id: `${app}.${uuid(digit)}`, agent, hasEnded: false },
+      id: `${app}.${uuid(digit)}`,
+      agent,
+      hasEnded: false,
       framework: { id: 'F', name: 'marathon', connected: true },
     })
     const app = (id: string, definition: object) => ({
-      ...{ kind: 'app' as const, id, dependsOn: [], definition: { id, instances: 2, ...definition } },
+      kind: 'app' as const,
+      id,
+      dependsOn: [],
+      definition: { id, instances: 2, ...definition },
     })
     const upgradeStrategy = { minimumHealthCapacity: 0.6 }
 
@@ -107,7 +112,12 @@ describe('the plan', () => {
   })
 
   const ending: EndingApp = {
-    ...{ name: '/db', kind: 'app', on: [{ node: 'a1', count: 1 }], all: 4, isBound: false, atLeast: 0 },
+    name: '/db',
+    kind: 'app',
+    on: [{ node: 'a1', count: 1 }],
+    all: 4,
+    isBound: false,
+    atLeast: 0,
   }
   test.each<[string, Partial<EndingApp>]>([
     ['/db: 1 of 4 instances; 3 keep running', {}],
@@ -147,7 +157,11 @@ describe('is refused', () => {
 
 describe('the steps', () => {
   const context: StepContext = {
-    ...{ run: 'r', part: 'agents/a1/drain', attempt: 1, token: 1, signal: new AbortController().signal },
+    run: 'r',
+    part: 'agents/a1/drain',
+    attempt: 1,
+    token: 1,
+    signal: new AbortController().signal,
     say: () => {},
   }
   const agent = { node: 'a1', id: '68f22737-S0' }
@@ -189,7 +203,8 @@ describe('a drain that does not end', () => {
     fake.agent('a1').drain = 'DRAINING'
 
     expect(await ask(fake)).toMatchObject({
-      ...{ well: false, saw: '3 tasks still running on a1: /web, /shop/queue, kafka' },
+      well: false,
+      saw: '3 tasks still running on a1: /web, /shop/queue, kafka',
       remedy: expect.stringContaining('dcosctl node logs a1'),
     })
   })

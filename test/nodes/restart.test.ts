@@ -89,8 +89,12 @@ describe('is refused', () => {
 describe('the step', () => {
   const action = { do: 'restart-node', node: 'm1', role: 'master' } as const
   const context = (more: Partial<StepContext> = {}): StepContext => ({
-    ...{ run: 'r1', part: 'masters/m1/restart', attempt: 1, token: 7 },
-    ...{ signal: new AbortController().signal, say: () => {} },
+    run: 'r1',
+    part: 'masters/m1/restart',
+    attempt: 1,
+    token: 7,
+    signal: new AbortController().signal,
+    say: () => {},
     ...more,
   })
 
@@ -107,7 +111,10 @@ describe('the step', () => {
   test('is found at work by a resume, and not begun beside another one', async () => {
     const { world, node } = fakeWorld()
     node('m1').steps.begun.set('/var/lib/dcosctl/r1/masters_2fm1_2frestart', {
-      ...{ script: '', state: 'running', exit: 0, output: '' },
+      script: '',
+      state: 'running',
+      exit: 0,
+      output: '',
     })
 
     expect(await restartNode.look(action, world, context({ run: 'r2' }))).toMatchObject({

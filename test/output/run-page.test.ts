@@ -41,7 +41,10 @@ test('a check that did not pass is named with what it last saw and how long it w
   const { checks } = historyIn(recordedRun().told)
 
   expect(checks).toContainEqual({
-    ...{ where: 'a2', saw: 'a2 is not registered (unavailable)', took: 600, ending: 'not passed' },
+    where: 'a2',
+    saw: 'a2 is not registered (unavailable)',
+    took: 600,
+    ending: 'not passed',
     title: expect.stringContaining('back in Mesos'),
   })
 })

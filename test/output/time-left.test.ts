@@ -8,8 +8,17 @@ const minute = 60_000
 function agents(rules: Partial<Rolling> = {}): Rolling {
   const lanes = Array.from({ length: 11 }, (_, index) => ({ node: `a${index + 1}`, parts: [] }))
   return {
-    ...{ kind: 'rolling', id: 'agents', title: 'Agents', order: 'as-listed', atMost: 2, canaries: 1, soak: 300 },
-    ...{ budget: { failures: 0 }, patience: { within: 0, every: 0, steady: 0 }, lanes, ...rules },
+    kind: 'rolling',
+    id: 'agents',
+    title: 'Agents',
+    order: 'as-listed',
+    atMost: 2,
+    canaries: 1,
+    soak: 300,
+    budget: { failures: 0 },
+    patience: { within: 0, every: 0, steady: 0 },
+    lanes,
+    ...rules,
   }
 }
 

@@ -3,12 +3,21 @@ import { expect, test } from 'vitest'
 import { parsePlan } from '../../src/plan/dcos-plan.ts'
 
 const old = {
-  ...{ format: 1, onFailure: 'pause', cluster: { name: 'orchard', id: 'c-1' }, title: 'A plan' },
-  ...{ notes: [], accepted: [], stages: [] },
+  format: 1,
+  onFailure: 'pause',
+  cluster: { name: 'orchard', id: 'c-1' },
+  title: 'A plan',
+  notes: [],
+  accepted: [],
+  stages: [],
 }
 
 const takeBackup = {
-  ...{ do: 'take-backup', way: 'files', store: '/backups', encryption: 'none', absent: [] },
+  do: 'take-backup',
+  way: 'files',
+  store: '/backups',
+  encryption: 'none',
+  absent: [],
   objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files-at-rest', from: 'm1' }],
 }
 const step = { kind: 'step', id: 'take', title: 'Take it', action: takeBackup }

@@ -14,8 +14,14 @@ const action: Action = { do: 'upgrade-node', node: 'm1', role: 'master', script 
 const check: Check = { ask: 'no-deployments' }
 
 const planOf = (parts: readonly Part<Action, Check>[], more: Partial<DcosPlan> = {}): DcosPlan => ({
-  ...{ format: 1, runbook: 'upgrade', lock: 'changing', onFailure: 'pause', title: 'Upgrade orchard' },
-  ...{ cluster: { name: 'orchard', id: 'aa11' }, notes: [], accepted: [] },
+  format: 1,
+  runbook: 'upgrade',
+  lock: 'changing',
+  onFailure: 'pause',
+  title: 'Upgrade orchard',
+  cluster: { name: 'orchard', id: 'aa11' },
+  notes: [],
+  accepted: [],
   stages: [stage('only', 'The only stage', parts)],
   ...more,
 })
@@ -35,7 +41,9 @@ test('what was accepted is said with who and why, and what is to know', () => {
 test('what is down on purpose is said with how it is brought back', () => {
   const parts: readonly LanePart<Action, Check>[] = [
     {
-      ...{ kind: 'during', id: 'stopped', title: 'While it is stopped' },
+      kind: 'during',
+      id: 'stopped',
+      title: 'While it is stopped',
       open: step('open', 'Stop it', action),
       parts: [gate('calm', 'Nothing is under way', check, patience)],
       close: step('close', 'Start it again', action),
@@ -92,7 +100,10 @@ describe('lines', () => {
 test('what an action will do is said: the script and its digest; the store, its encryption, each object and what is left out', () => {
   expect(describeAction(action)).toEqual(['script http://bootstrap/x.sh', `sha256 ${'ab'.repeat(32)}`])
   const backup: Action = {
-    ...{ do: 'take-backup', way: 'files', store: '/backups', encryption: ['age1x', 'age1y'] },
+    do: 'take-backup',
+    way: 'files',
+    store: '/backups',
+    encryption: ['age1x', 'age1y'],
     objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm2' }],
     absent: [{ what: 'etcd', why: 'this cluster has none' }],
   }

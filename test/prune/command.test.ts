@@ -24,7 +24,11 @@ beforeEach(() => {
 function dcosctl(args: readonly string[], store: object, env: Record<string, string> = {}) {
   const config = join(folder, 'dcosctl.yaml')
   const file = {
-    ...{ cluster, masters: [{ name: 'm1', address: '192.0.2.1' }], ssh: {}, store, encryption: 'none' },
+    cluster,
+    masters: [{ name: 'm1', address: '192.0.2.1' }],
+    ssh: {},
+    store,
+    encryption: 'none',
     retention: { keep: { last: 1 } },
   }
   writeFileSync(config, JSON.stringify(file)) // JSON is YAML

@@ -39,7 +39,11 @@ async function takeAll(of: Store = store): Promise<void> {
 }
 
 const context: StepContext = {
-  ...{ run: '2026-11-25T120000Z-0000', part: 'remove/x', attempt: 1, token: 0, signal: new AbortController().signal },
+  run: '2026-11-25T120000Z-0000',
+  part: 'remove/x',
+  attempt: 1,
+  token: 0,
+  signal: new AbortController().signal,
   say: () => {},
 }
 
@@ -78,8 +82,12 @@ const left = async (of: Store = store): Promise<readonly string[]> =>
   (await listBackups(of, cluster)).whole.map(({ backup }) => backup)
 
 const record = (backup: string, failed: Verified['failed']): Verified => ({
-  ...{ format: 'dcosctl-verified', version: 1, backup, clusterId: cluster.id },
-  ...{ reached: failed ? {} : { stored: '2026-11-23T00:00:00Z' }, failed },
+  format: 'dcosctl-verified',
+  version: 1,
+  backup,
+  clusterId: cluster.id,
+  reached: failed ? {} : { stored: '2026-11-23T00:00:00Z' },
+  failed,
 })
 
 test('what no rule keeps is removed to the last file, its record with it; a second prune finds nothing to do', async () => {

@@ -8,8 +8,13 @@ import { fakeWorld } from '../fake-world.ts'
 import { backupWith } from './restore-backup.ts'
 
 const options = (more: Partial<RestoreOptions> = {}): RestoreOptions => ({
-  ...{ only: { what: 'marathon', group: '/' }, at: undefined, into: undefined, how: 'mirror', node: undefined },
-  ...{ identity: undefined, accepted: [] },
+  only: { what: 'marathon', group: '/' },
+  at: undefined,
+  into: undefined,
+  how: 'mirror',
+  node: undefined,
+  identity: undefined,
+  accepted: [],
   ...more,
 })
 
@@ -19,7 +24,9 @@ const groups = {
   apps: [app('/top')],
   groups: [
     {
-      ...{ id: '/shop', enforceRole: true, dependencies: [] },
+      id: '/shop',
+      enforceRole: true,
+      dependencies: [],
       apps: [app('/shop/web', { env: { PASSWORD: 'hunter2' }, dependencies: ['/shop/db'] }), app('/shop/db')],
       pods: [{ id: '/shop/pod', spec: { id: '/shop/pod', containers: [] } }],
     },
@@ -76,7 +83,8 @@ describe('Marathon', () => {
     const { plan } = await setUp({ 'marathon/groups.json': groups })
 
     await expect(plan({ only: { what: 'marathon', group: '/nope' } })).rejects.toMatchObject({
-      ...{ code: 'REFUSED', next: ['groups in it:  /, /shop'] },
+      code: 'REFUSED',
+      next: ['groups in it:  /, /shop'],
     })
   })
 

@@ -39,7 +39,12 @@ const fake = fakeWorld({ store })
 async function take(backup: string, encryption: Encryption | 'none' = 'none') {
   const cluster = { name: 'orchard', id: fake.id }
   const writer = backupWriter({
-    ...{ store, cluster, backup, encryption, readBack: true, signedBy: ownKey },
+    store,
+    cluster,
+    backup,
+    encryption,
+    readBack: true,
+    signedBy: ownKey,
   })
   for (const [only, name, kind] of objects)
     if (!only.startsWith('path:')) await writer.object(name, once(someBytes(5000)), () => contentOf(kind))

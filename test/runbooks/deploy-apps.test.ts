@@ -9,8 +9,11 @@ import { planText } from '../../src/plan/text.ts'
 
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
 const source: BackupSource = {
-  ...{ store: '/backups', backup: '2026-11-20T020000Z-7f3a', object: 'marathon/groups.json.zst' },
-  ...{ sha256: 'ab'.repeat(32), identity: null },
+  store: '/backups',
+  backup: '2026-11-20T020000Z-7f3a',
+  object: 'marathon/groups.json.zst',
+  sha256: 'ab'.repeat(32),
+  identity: null,
 }
 const patience = {
   cluster: { within: 120, every: 5, steady: 0 },
@@ -18,9 +21,15 @@ const patience = {
 }
 
 const app = (id: string, is: ComparedApp['is'], more: Partial<ComparedApp> = {}): ComparedApp => ({
-  ...{ kind: 'app', id, is, dependsOn: [], fields: [], needs: [] },
+  kind: 'app',
+  id,
+  is,
+  dependsOn: [],
+  fields: [],
+  needs: [],
   version: is === 'missing' ? null : 'v1',
-  ...{ instancesNow: is === 'missing' ? 0 : 2, instancesThen: is === 'surplus' ? 0 : 2 },
+  instancesNow: is === 'missing' ? 0 : 2,
+  instancesThen: is === 'surplus' ? 0 : 2,
   ...more,
 })
 
@@ -35,8 +44,15 @@ const apps: readonly ComparedApp[] = [
 ]
 const planOf = (how: 'merge' | 'overwrite' | 'mirror', all = apps): DcosPlan =>
   deployApps(all, {
-    ...{ cluster, runbook: 'restore-marathon', title: 'Restore /shop', origin: 'the backup', sourceOf: () => source },
-    ...{ how, accepted: [], patience, remarks: [] },
+    cluster,
+    runbook: 'restore-marathon',
+    title: 'Restore /shop',
+    origin: 'the backup',
+    sourceOf: () => source,
+    how,
+    accepted: [],
+    patience,
+    remarks: [],
   })
 
 const stepsOf = ({ stages }: DcosPlan) =>
@@ -71,8 +87,15 @@ test('where nothing differs there is nothing to do, and nothing is asked', () =>
 
 test('a canary reads as it did before: nothing of the old version is stopped before the operator has decided', async () => {
   const plan = deployApps([app('/shop/web', 'differs', { fields: ['cmd'], instancesNow: 10, instancesThen: 10 })], {
-    ...{ cluster, runbook: 'apply-apps', title: 'Deploy /shop/web', origin: 'the files', sourceOf: () => source },
-    ...{ how: 'overwrite', accepted: [], patience, remarks: [] },
+    cluster,
+    runbook: 'apply-apps',
+    title: 'Deploy /shop/web',
+    origin: 'the files',
+    sourceOf: () => source,
+    how: 'overwrite',
+    accepted: [],
+    patience,
+    remarks: [],
     beside: new Map([['/shop/web', { canary: 2, balancers: ['/marathon-lb'] }]]),
   })
 
@@ -82,7 +105,12 @@ test('a canary reads as it did before: nothing of the old version is stopped bef
 
 describe('jobs', () => {
   const job = (id: string, is: ComparedJob['is'], more: Partial<ComparedJob> = {}): ComparedJob => ({
-    ...{ id, is, fields: [], was: is === 'missing' ? [] : ['d1'], runsBy: [], dependsOn: [] },
+    id,
+    is,
+    fields: [],
+    was: is === 'missing' ? [] : ['d1'],
+    runsBy: [],
+    dependsOn: [],
     ...more,
   })
   const jobs = [

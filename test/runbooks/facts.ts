@@ -39,7 +39,8 @@ export function factsOf({ masters, agents, leads = {}, upgraded = [] }: Topology
       standing: 'active',
     })),
     marathon: {
-      ...{ frameworkId: 'F-0000', packages: agents > 0 ? ['kafka 2.10.0-5.0.0', 'marathon-lb 1.15.0'] : [] },
+      frameworkId: 'F-0000',
+      packages: agents > 0 ? ['kafka 2.10.0-5.0.0', 'marathon-lb 1.15.0'] : [],
       apps: [{ id: '/web', instances: 3, running: 3, unhealthy: 0 }],
     },
     holds,

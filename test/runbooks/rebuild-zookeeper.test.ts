@@ -6,7 +6,11 @@ import { planText } from '../../src/plan/text.ts'
 
 const plan = rebuildZookeeper({
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
-  ...{ node: 'm2', others: ['m1', 'm3'], version: '2.1.1', room: 70_000, accepted: [] },
+  node: 'm2',
+  others: ['m1', 'm3'],
+  version: '2.1.1',
+  room: 70_000,
+  accepted: [],
   notes: ['What happens to the data.'],
   patience: {
     cluster: { within: 600, every: 5, steady: 0 },

@@ -12,16 +12,15 @@ const id = '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0'
 
 function scheduleOf(changes: Partial<Schedule['facts']> = {}, mail?: string): Schedule {
   const facts: Schedule['facts'] = {
-    ...{
-      cluster: 'lab',
-      id,
-      system: 'cron' as const,
-      cron: '0 2 * * *',
-      jitter: 600,
-      user: 'dcos',
-      home: '/home/dcos',
-    },
-    ...{ launcher: '/opt/dcosctl/bin/dcosctl', config: '/etc/dcosctl/lab.yaml' },
+    cluster: 'lab',
+    id,
+    system: 'cron' as const,
+    cron: '0 2 * * *',
+    jitter: 600,
+    user: 'dcos',
+    home: '/home/dcos',
+    launcher: '/opt/dcosctl/bin/dcosctl',
+    config: '/etc/dcosctl/lab.yaml',
     ...changes,
   }
   const { launcher, config, home } = facts

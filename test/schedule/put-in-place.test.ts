@@ -26,7 +26,9 @@ function units() {
   const folder = scratch()
   const [service, timer] = [join(folder, 'lab.service'), join(folder, 'lab.timer')]
   return {
-    ...{ folder, service, timer },
+    folder,
+    service,
+    timer,
     files: [
       { path: service, text: 'the new service' },
       { path: timer, text: 'the new timer' },
@@ -60,7 +62,8 @@ test.for([
   const timer = systemd(failing)
 
   await expect(putInPlace(files, timer)).rejects.toMatchObject({
-    ...{ code: 'REFUSED', next: ['look at it'] },
+    code: 'REFUSED',
+    next: ['look at it'],
     message: expect.stringMatching(/^systemctl .*: no bus$/),
     state: 'The previous schedule is installed and active again.',
   })

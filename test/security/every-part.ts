@@ -6,20 +6,31 @@ import { gate, stage, step } from '../../src/plan/words.ts'
 
 const sha256 = 'ab'.repeat(32)
 const source: BackupSource = {
-  ...{ store: 's3://backups', backup: '2026-11-20T020000Z-7f3a', object: 'zookeeper/files.tar.zst.age', sha256 },
+  store: 's3://backups',
+  backup: '2026-11-20T020000Z-7f3a',
+  object: 'zookeeper/files.tar.zst.age',
+  sha256,
   manifest: sha256,
   identity: '/home/ann/key.txt',
 }
 const script = { url: 'http://bootstrap.example/dcos_node_upgrade.sh', sha256, from: '2.1.1', to: '2.2.1' }
 const masters = ['m1']
 const subtree: Subtree = {
-  ...{ source, at: '0x10', path: '/marathon', into: '/marathon', how: 'mirror', removesUpTo: '0x20' },
+  source,
+  at: '0x10',
+  path: '/marathon',
+  into: '/marathon',
+  how: 'mirror',
+  removesUpTo: '0x20',
 }
 const rules = { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' }
 
 const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'take-backup': {
-    ...{ do: 'take-backup', store: 's3://backups', encryption: ['age1qqqq'], way: 'files' },
+    do: 'take-backup',
+    store: 's3://backups',
+    encryption: ['age1qqqq'],
+    way: 'files',
     objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm1', orElse: ['m1'] }],
     absent: [{ what: 'etcd', why: 'there is none' }],
   },
@@ -34,12 +45,22 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'put-app': { do: 'put-app', kind: 'app', id: '/shop/queue', source, was: '2026-11-20', within: 60 },
   'remove-app': { do: 'remove-app', kind: 'app', id: '/shop/queue', was: '2026-11-20', within: 60 },
   'start-beside': {
-    ...{ do: 'start-beside', kind: 'app', id: '/shop/queue-next', beside: '/shop/queue', instances: 2 },
-    ...{ source, was: '2026-11-20', within: 60 },
+    do: 'start-beside',
+    kind: 'app',
+    id: '/shop/queue-next',
+    beside: '/shop/queue',
+    instances: 2,
+    source,
+    was: '2026-11-20',
+    within: 60,
   },
   'scale-app': { do: 'scale-app', kind: 'app', id: '/shop/queue', instances: 0, was: '2026-11-20', within: 60 },
   'return-to-version': {
-    ...{ do: 'return-to-version', kind: 'app', id: '/shop/queue', version: '2026-11-20', within: 60 },
+    do: 'return-to-version',
+    kind: 'app',
+    id: '/shop/queue',
+    version: '2026-11-20',
+    within: 60,
   },
   'put-job': { do: 'put-job', id: 'shop.clean', source, was: [sha256] },
   'remove-job': { do: 'remove-job', id: 'shop.clean', was: [sha256] },
@@ -49,7 +70,13 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'remove-leftover': { do: 'remove-leftover', store: 's3://backups', backup: source.backup, olderThan: 1 },
   'discard-uploads': { do: 'discard-uploads', store: 's3://backups', keys: ['a/b'], olderThan: 1 },
   'lay-zookeeper-image': {
-    ...{ do: 'lay-zookeeper-image', masters, source, at: '0x10', fuzzEnd: '0x9', marks: 'none', room: 1 },
+    do: 'lay-zookeeper-image',
+    masters,
+    source,
+    at: '0x10',
+    fuzzEnd: '0x9',
+    marks: 'none',
+    room: 1,
   },
   'lay-log-image': { do: 'lay-log-image', masters, source, room: 1 },
   'lay-empty-zookeeper': { do: 'lay-empty-zookeeper', node: 'm1', room: 1 },
@@ -57,19 +84,29 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'swap-data': { do: 'swap-data', what: 'zookeeper', masters, backAfter: 9 },
   'start-after-swap': { do: 'start-after-swap', what: 'zookeeper', masters },
   'mark-agent-gone': {
-    ...{ do: 'mark-agent-gone', id: '68f22737-S0', mayReturn: false },
+    do: 'mark-agent-gone',
+    id: '68f22737-S0',
+    mayReturn: false,
     host: { node: 'a1', address: '10.0.0.21' },
   },
   'destroy-volumes': {
-    ...{ do: 'destroy-volumes', framework: 'kafka', agent: '68f22737-S0', roles: ['kafka-role'] },
+    do: 'destroy-volumes',
+    framework: 'kafka',
+    agent: '68f22737-S0',
+    roles: ['kafka-role'],
     volumes: [{ id: 'volume-1', mib: 1024 }],
   },
   unreserve: { do: 'unreserve', framework: 'kafka', agent: '68f22737-S0', roles: ['kafka-role'] },
   'delete-service-znodes': {
-    ...{ do: 'delete-service-znodes', framework: 'kafka', path: '/dcos-service-kafka', upTo: '0x10' },
+    do: 'delete-service-znodes',
+    framework: 'kafka',
+    path: '/dcos-service-kafka',
+    upTo: '0x10',
   },
   'free-disk': {
-    ...{ do: 'free-disk', kind: 'images', limits: { packages: 1, containers: 1, journal: 1, snapshots: 3 } },
+    do: 'free-disk',
+    kind: 'images',
+    limits: { packages: 1, containers: 1, journal: 1, snapshots: 3 },
     nodes: [{ node: 'a1', address: '10.0.0.21', items: [{ name: 'sha256:ab', identity: 'sha256:ab', bytes: 1 }] }],
   },
 }
@@ -83,7 +120,10 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'no-deployments': { ask: 'no-deployments' },
   'apps-settled': { ask: 'apps-settled', apps: ['/shop/queue'], pods: ['/shop/pod'] },
   'gets-traffic': {
-    ...{ ask: 'gets-traffic', app: '/shop/queue-next', instances: 2, drained: '/shop/queue' },
+    ask: 'gets-traffic',
+    app: '/shop/queue-next',
+    instances: 2,
+    drained: '/shop/queue',
     balancers: ['/marathon-lb'],
   },
   'operator-agrees': { ask: 'operator-agrees', app: '/shop/queue', canary: '/shop/queue-next', instances: 1, of: 2 },
@@ -109,7 +149,10 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
     },
   },
   'restored-data-serves': {
-    ...{ ask: 'restored-data-serves', what: 'zookeeper', masters, image: `${sha256}@0x10` },
+    ask: 'restored-data-serves',
+    what: 'zookeeper',
+    masters,
+    image: `${sha256}@0x10`,
     sample: [{ path: '/marathon', czxid: '0x3' }],
   },
   'ready-for-swap': { ask: 'ready-for-swap', what: 'zookeeper', masters, version: '2.1.1', room: 1 },
@@ -123,7 +166,10 @@ export const everyAction: readonly Action[] = Object.values(actions)
 const patience = { within: 60, every: 5, steady: 0 }
 
 export const everyPart: DcosPlan = {
-  ...{ format: 1, runbook: 'restore', lock: 'changing', onFailure: 'pause' },
+  format: 1,
+  runbook: 'restore',
+  lock: 'changing',
+  onFailure: 'pause',
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   title: 'Everything at once',
   notes: ['A note.'],
@@ -141,7 +187,13 @@ export const everyPart: DcosPlan = {
     ),
   ],
   madeFrom: {
-    ...{ command: 'restore', backup: source.backup, only: 'path:/marathon', at: '0x10', into: '/marathon' },
-    ...{ how: 'mirror', node: 'm1', identity: '/home/ann/key.txt' },
+    command: 'restore',
+    backup: source.backup,
+    only: 'path:/marathon',
+    at: '0x10',
+    into: '/marathon',
+    how: 'mirror',
+    node: 'm1',
+    identity: '/home/ann/key.txt',
   },
 }

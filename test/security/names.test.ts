@@ -49,8 +49,10 @@ test('init gives each node another name, whatever they call themselves, and the 
   await writeClusterFile(
     path,
     {
-      ...{ clusterId: 'aa11bb22-0000-4000-8000-00000000cafe', clusterName: 'orchard' },
-      ...{ masters: found.slice(0, 3), agents: found.slice(3) },
+      clusterId: 'aa11bb22-0000-4000-8000-00000000cafe',
+      clusterName: 'orchard',
+      masters: found.slice(0, 3),
+      agents: found.slice(3),
       access: { user: 'core', identities: [], knownHosts: [], newKnownHosts: '' },
     },
     { name: undefined, schema: '/opt/dcosctl/cluster-file.schema.json' },

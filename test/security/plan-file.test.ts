@@ -79,7 +79,11 @@ describe('an upgrade from a saved plan', () => {
 
 test('a mirror deletes no znode that was created after the plan was shown, whichever plan has the higher limit', () => {
   const source: BackupSource = {
-    ...{ store: 's', backup: 'b', object: 'zookeeper/files.tar', sha256: 'ab'.repeat(32), identity: null },
+    store: 's',
+    backup: 'b',
+    object: 'zookeeper/files.tar',
+    sha256: 'ab'.repeat(32),
+    identity: null,
   }
   const plan = (removesUpTo: string, preview: string): DcosPlan =>
     restoreSubtreePlan(
@@ -160,7 +164,8 @@ async function scriptsOf(action: Action): Promise<readonly string[]> {
   const { world } = fakeWorld({ store: directoryStore(scratch()) })
   const tired = new AbortController()
   const host: Host = {
-    ...{ name: 'm1', address: '127.0.0.11' },
+    name: 'm1',
+    address: '127.0.0.11',
     async run(script, { stdin }) {
       await immediately()
       if (sent.length > 40) tired.abort()

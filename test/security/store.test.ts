@@ -227,7 +227,10 @@ describe('prune', () => {
     await takeBackupAt(store, cluster, '2026-11-25T02', { readBack: false })
     const at = '2026-11-25T03:00:00Z'
     const record = (backup: string, more: Pick<Verified, 'reached' | 'failed'>): Verified => ({
-      ...{ format: 'dcosctl-verified', version: 1, backup, clusterId: cluster.id },
+      format: 'dcosctl-verified',
+      version: 1,
+      backup,
+      clusterId: cluster.id,
       ...more,
     })
     const isFine = record(backupAt('2026-11-25T02'), { reached: { stored: at, drilled: at }, failed: null })

@@ -38,8 +38,16 @@ test('our own colours survive, and nobody can forge them', () => {
     checkTable(
       [
         {
-          ...{ id: 'all-serving', title: '', category: 'masters', severity: 'error', source: '' },
-          ...{ seconds: 0, healthy: true, saw: seen, wanted: '', remedy: null },
+          id: 'all-serving',
+          title: '',
+          category: 'masters',
+          severity: 'error',
+          source: '',
+          seconds: 0,
+          healthy: true,
+          saw: seen,
+          wanted: '',
+          remedy: null,
         },
       ],
       true,

@@ -2,16 +2,17 @@
 import { type Content, content } from '../../src/store/content.ts'
 
 const everyField = {
-  ...{
-    from: 'm1',
-    serverVersion: '3.4.14',
-    exactAt: '0x1',
-    fuzzEnd: '0x1',
-    znodesInSnapshot: 1,
-    znodes: 1,
-    claim: 'exact',
-  },
-  ...{ logs: {}, files: 1, agents: 0, apps: 0 },
+  from: 'm1',
+  serverVersion: '3.4.14',
+  exactAt: '0x1',
+  fuzzEnd: '0x1',
+  znodesInSnapshot: 1,
+  znodes: 1,
+  claim: 'exact',
+  logs: {},
+  files: 1,
+  agents: 0,
+  apps: 0,
 }
 
 export const contentOf = (kind: string, fields: object = {}): Content =>

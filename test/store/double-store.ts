@@ -6,8 +6,14 @@ import { openStore, type StoreAddress } from './open-store.ts'
 import { type S3Double, type S3DoubleOptions, startS3Double } from './s3-double/s3-double.ts'
 
 export const shortPatience: S3Patience = {
-  ...{ connectWithin: 5000, idleWithin: 5000, answerWithin: 20_000 },
-  ...{ attempts: 4, firstPause: 8, firstPauseWhenBusy: 16, longestPause: 100, longestRetryAfter: 1500 },
+  connectWithin: 5000,
+  idleWithin: 5000,
+  answerWithin: 20_000,
+  attempts: 4,
+  firstPause: 8,
+  firstPauseWhenBusy: 16,
+  longestPause: 100,
+  longestRetryAfter: 1500,
 }
 
 /** For tests in which a server falls silent on purpose. */

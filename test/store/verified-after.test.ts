@@ -6,7 +6,10 @@ import { highestOf, type VerificationOutcome, verifiedAfter } from '../../src/st
 const [monday, tuesday] = ['2026-11-23T02:00:00.000Z', '2026-11-24T02:00:00.000Z']
 
 const outcome = (at: string, reached: VerifiedLevel | undefined, failed?: VerifiedLevel): VerificationOutcome => ({
-  ...{ backup: '2026-11-20T020000Z-7f3a', clusterId: 'id', at, reached },
+  backup: '2026-11-20T020000Z-7f3a',
+  clusterId: 'id',
+  at,
+  reached,
   failed: failed && { level: failed, why: 'it broke' },
 })
 const drilledOnMonday: Verified = verifiedAfter(undefined, outcome(monday, 'drilled'))

@@ -47,8 +47,11 @@ describe('a survey', () => {
     ])
     expect(agents.map(({ name }) => name).slice(-2)).toEqual(['a9', 'a10'])
     expect(agents[0]).toEqual({
-      ...{ name: 'a1', address: '127.0.0.21' },
-      ...{ id: '68f22737-S0', standing: 'active', version: '2.1.1' },
+      name: 'a1',
+      address: '127.0.0.21',
+      id: '68f22737-S0',
+      standing: 'active',
+      version: '2.1.1',
     })
     expect(marathon).toEqual({
       frameworkId: '68f22737-0001',

@@ -5,7 +5,11 @@ import { broken, type Told } from './judge.ts'
 const nodes = ['m1', 'm2', 'm3', 'a1']
 
 const told = (ending: Partial<Told>): Told => ({
-  ...{ args: ['upgrade', '--plan'], exit: 10, stdout: '', took: 20, within: 300 },
+  args: ['upgrade', '--plan'],
+  exit: 10,
+  stdout: '',
+  took: 20,
+  within: 300,
   stderr: `Error: ZooKeeper on m2 has no quorum
 Nothing was changed.
 Code: REFUSED (exit 10)

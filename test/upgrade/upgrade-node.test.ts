@@ -34,12 +34,16 @@ function setUp(prepare: (node: FakeNode) => void = () => {}) {
   prepare(node)
   const said: string[] = []
   const context = (attempt = 1): StepContext => ({
-    ...{ run: '2026-11-20T020000Z-7f3a', part: 'masters/m1/upgrade', attempt, token: 7 },
+    run: '2026-11-20T020000Z-7f3a',
+    part: 'masters/m1/upgrade',
+    attempt,
+    token: 7,
     signal: new AbortController().signal,
     say: text => said.push(text),
   })
   return {
-    ...{ fake, context },
+    fake,
+    context,
     node,
     said,
     look: (attempt?: number): Promise<Look> => upgradeNode.look(action(), fake.world, context(attempt)),
@@ -73,7 +77,8 @@ describe('look', () => {
     const { look } = setUp(node => Object.assign(node, { swap, version }))
 
     expect(await look()).toEqual({
-      ...{ unclear: expect.stringContaining(`interrupted on m1 (${swap})`), canRepair: true },
+      unclear: expect.stringContaining(`interrupted on m1 (${swap})`),
+      canRepair: true,
     })
   })
 
@@ -113,7 +118,8 @@ describe('a package swap that was cut off', () => {
     expect(node.steps.begun.size).toBe(0)
 
     node.steps.becomes = {
-      ...{ exit: 0, output: '' },
+      exit: 0,
+      output: '',
       effect: repaired => {
         Object.assign(repaired, { version: to, swap: undefined, units: ['dcos-mesos-master'] })
       },
@@ -141,7 +147,8 @@ describe('a new configuration of the same version', () => {
   test('is there once the packages are', async () => {
     const { node, fake, context } = setUp(node => {
       node.steps.becomes = {
-        ...{ exit: 0, output: '' },
+        exit: 0,
+        output: '',
         effect: changed => {
           changed.packages = packages
         },
@@ -197,7 +204,8 @@ describe('perform', () => {
   test('a package swap that was cut off goes to a person', async () => {
     const { perform } = setUp(node => {
       node.steps.becomes = {
-        ...{ exit: 0, output: '' },
+        exit: 0,
+        output: '',
         effect: broken => {
           broken.swap = 'install_progress'
         },

@@ -14,7 +14,10 @@ const action = {
 } as const
 
 const context = (attempt: number): StepContext => ({
-  ...{ run: 'r1', part: 'agents/a1/upgrade', attempt, token: 7 },
+  run: 'r1',
+  part: 'agents/a1/upgrade',
+  attempt,
+  token: 7,
   signal: new AbortController().signal,
   say: () => {},
 })

@@ -39,7 +39,8 @@ test.for([
 
   const what = `There is no backup of orchard in ${directory}.`
   expect(text).toEqual({
-    ...{ exit: 3, stdout: '' },
+    exit: 3,
+    stdout: '',
     stderr: `Error: ${what}\nNothing was changed.\nCode: CHECK_FAILED (exit 3)\nTry this:\n  * take a backup:  dcosctl backup\n`,
   })
   expect(json).toMatchObject({ exit: 3 })

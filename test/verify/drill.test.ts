@@ -95,8 +95,18 @@ test('others on the machine read no more from it than from the ensemble', {
 })
 
 const surplus = {
-  ...{ data: null, acl: [], children: 0, czxid: 1n, mzxid: 1n, pzxid: 1n, ctime: 0, mtime: 0 },
-  ...{ version: 0, cversion: 0, aversion: 0, ephemeralOwner: 0n },
+  data: null,
+  acl: [],
+  children: 0,
+  czxid: 1n,
+  mzxid: 1n,
+  pzxid: 1n,
+  ctime: 0,
+  mtime: 0,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: 0n,
 }
 
 test('where there is no ZooKeeper it is said which place was looked at', async () => {

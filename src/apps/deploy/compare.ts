@@ -38,6 +38,13 @@ function compare(
 }
 
 const surplus = ({ kind, id, definition, dependsOn }: AppOrPod): ComparedApp => ({
-  ...{ kind, id, dependsOn, is: 'surplus', fields: [], version: versionOf(definition), needs: [] },
-  ...{ instancesNow: instancesOf(kind, definition), instancesThen: 0 },
+  kind,
+  id,
+  dependsOn,
+  is: 'surplus',
+  fields: [],
+  version: versionOf(definition),
+  needs: [],
+  instancesNow: instancesOf(kind, definition),
+  instancesThen: 0,
 })

@@ -50,7 +50,8 @@ async function traffic(balancer: Service, to: Tasks, from: Tasks) {
   const of = (tasks: Tasks) => tasks.map(task => serversOf(servers, task)).filter(own => own.length > 0)
   const old = of(from).flat()
   return {
-    ...{ says: balancer.says, hasOld },
+    says: balancer.says,
+    hasOld,
     /** It serves only the groups of apps that it was started for. */
     knows: of(to).length + old.length > 0,
     up: of(to).filter(own => own.every(({ is }) => is === 'up')).length,

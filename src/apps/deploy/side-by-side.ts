@@ -38,7 +38,9 @@ export function besideDefinition(wanted: Definition, living: Definition, { id, i
   const labels = { ...Object.fromEntries(served), ...(isObject(rest.labels) ? rest.labels : {}), [replacesLabel]: was }
   return {
     ...rest,
-    ...{ id, instances, labels },
+    id,
+    instances,
+    labels,
     ...(Array.isArray(ports) ? { ports: ports.map(() => 0) } : {}),
     ...(Array.isArray(portDefinitions) ? { portDefinitions: portDefinitions.map(each => withPort(each, 'port')) } : {}),
     ...(container === undefined ? {} : { container: withFreePorts(container) }),

@@ -41,12 +41,18 @@ const mostFindings = 1_000_000
 export const lintBroken = ({ file, line, says }: BrokenFile): Linted => ({
   findings: [
     {
-      ...{ rule: brokenFile.id, severity: brokenFile.severity, app: '', file, line, path: '' },
+      rule: brokenFile.id,
+      severity: brokenFile.severity,
+      app: '',
+      file,
+      line,
+      path: '',
       message: `The file can't be read: ${says}.`,
       suggestion: 'correct it, then check again',
     },
   ],
-  ...{ fixes: [], workloads: 0 },
+  fixes: [],
+  workloads: 0,
 })
 
 /** @throws DcosctlError USAGE if there are too many findings */
@@ -59,8 +65,14 @@ export function lint(source: LintSource, exceptions: Exceptions, cluster?: LiveC
       for (const { at, message, suggestion, fixes: its = [] } of rule.find(workload, cluster)) {
         const { id, severity } = rule
         findings.push({
-          ...{ rule: id, severity, app: workload.id, file: source.file, line: source.lineOf(at.path) },
-          ...{ path: sayPath(at.path), message, suggestion },
+          rule: id,
+          severity,
+          app: workload.id,
+          file: source.file,
+          line: source.lineOf(at.path),
+          path: sayPath(at.path),
+          message,
+          suggestion,
         })
         fixes.push(...its)
       }

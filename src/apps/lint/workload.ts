@@ -57,9 +57,16 @@ function appOf(top: LocatedValue, id: string): Workload {
     value: at.at(2).text,
   }))
   return {
-    ...{ kind: 'app', id, top, constraints, resources: [top], containers: [container] },
-    ...{ instances: top.at('instances'), upgradeStrategy: top.at('upgradeStrategy') },
-    ...{ role: top.at('role'), acceptedRoles: top.at('acceptedResourceRoles') },
+    kind: 'app',
+    id,
+    top,
+    constraints,
+    resources: [top],
+    containers: [container],
+    instances: top.at('instances'),
+    upgradeStrategy: top.at('upgradeStrategy'),
+    role: top.at('role'),
+    acceptedRoles: top.at('acceptedResourceRoles'),
     persistentVolumes: top.at('container', 'volumes').items.filter(isPersistent),
   }
 }
@@ -85,9 +92,15 @@ function podOf(top: LocatedValue, id: string): Workload {
     value: at.at('value').text,
   }))
   return {
-    ...{ kind: 'pod', id, top, constraints, containers },
-    ...{ instances: top.at('scaling', 'instances'), upgradeStrategy: scheduling.at('upgrade') },
-    ...{ role: top.at('role'), acceptedRoles: placement.at('acceptedResourceRoles') },
+    kind: 'pod',
+    id,
+    top,
+    constraints,
+    containers,
+    instances: top.at('scaling', 'instances'),
+    upgradeStrategy: scheduling.at('upgrade'),
+    role: top.at('role'),
+    acceptedRoles: placement.at('acceptedResourceRoles'),
     resources: containers.map(container => container.top.at('resources')),
     persistentVolumes: top.at('volumes').items.filter(isPersistent),
   }

@@ -78,7 +78,9 @@ export const jsonSources = {
     agents: slaves?.slaves.length ?? 0,
   })),
   'mesos-state': jsonFrom('mesos', '/state', state, ({ version, slaves, frameworks }) => ({
-    ...{ version, agents: slaves.length, frameworks: frameworks.length },
+    version,
+    agents: slaves.length,
+    frameworks: frameworks.length,
   })),
   'mesos-flags': jsonFrom('mesos', '/flags', flags, body => ({ flags: Object.keys(body.flags).length })),
   'mesos-roles': jsonFrom('mesos', '/roles', roles, body => ({ roles: body.roles.length })),
@@ -88,7 +90,8 @@ export const jsonSources = {
     windows: windows.length,
   })),
   'mesos-maintenance-status': jsonFrom('mesos', '/maintenance/status', status, body => ({
-    ...{ draining: body.draining_machines.length, down: body.down_machines.length },
+    draining: body.draining_machines.length,
+    down: body.down_machines.length,
   })),
   'overlay-state': jsonFrom(
     'mesos',

@@ -65,7 +65,10 @@ export async function newestLogs(
     from,
     plain: once(bytes),
     content: () => ({
-      ...{ kind: 'replicated-logs', from, logs, ...compared },
+      kind: 'replicated-logs',
+      from,
+      logs,
+      ...compared,
       ...(incomplete.length > 0 && { incomplete }),
     }),
   }
@@ -91,7 +94,9 @@ async function readCopy(
   const sound = verdicts.filter(verdict => verdict.sound)
   const replicas = new Map(sound.map(({ log, settled }) => [log, settled]))
   return {
-    ...{ from, bytes, logs },
+    from,
+    bytes,
+    logs,
     concerns: sound.flatMap(({ log, concerns }) => concerns.map(each => `${log}: ${each}`)),
     end: replicas.get('replicated_log')?.end ?? 0,
     compared: await compare(world, replicas, before),

@@ -55,7 +55,9 @@ function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T
 export const zookeeperFilesAtRest: OpenSource = async (world, { from }, signal) => {
   const stdout = await hotCopy(world, from, signal)
   return read(stdout, from, { fuzzEnd: 'at rest' }, async exactAt => ({
-    ...{ serverVersion: 'unknown', fuzzEnd: hex(exactAt), atRest: true },
+    serverVersion: 'unknown',
+    fuzzEnd: hex(exactAt),
+    atRest: true,
     committed: await committedAtRest(world, exactAt),
   }))
 }
@@ -70,7 +72,9 @@ export const zookeeperFilesStopped: OpenSource = async (world, { from }, signal,
     if (!alone && zxid >> 32n === exactAt >> 32n) await committed(world, from, exactAt)
     const known = alone || zxid >> 32n === exactAt >> 32n
     return {
-      ...{ serverVersion: version ?? 'unknown', fuzzEnd: hex(exactAt), atRest: true },
+      serverVersion: version ?? 'unknown',
+      fuzzEnd: hex(exactAt),
+      atRest: true,
       committed: known ? 'yes' : await committedAtRest(world, exactAt),
     }
   })
@@ -100,10 +104,14 @@ function read(
       throw new Failed(`ZooKeeper's files of ${from} are not exact: ${notes.map(sayNote).join('; ')}`)
     return {
       kind: 'zookeeper-files' as const,
-      ...{ from, snapshotZxid: hex(of.snapshotZxid), exactAt: hex(exactAt) },
+      from,
+      snapshotZxid: hex(of.snapshotZxid),
+      exactAt: hex(exactAt),
       ...(await ask(exactAt)),
       ...(of.znodesInLogs !== undefined && { fuzzEnd: hex(0n), znodes: of.znodesInLogs }),
-      ...{ znodesInSnapshot: of.znodesInSnapshot, transactions: of.records, notes: notes.map(sayNote) },
+      znodesInSnapshot: of.znodesInSnapshot,
+      transactions: of.records,
+      notes: notes.map(sayNote),
       largestZnode: shownZnode(of.largest),
     }
   })

@@ -21,7 +21,10 @@ export const zookeeperZnodes: OpenSource = async (world, { from }, signal) => {
       kind: 'zookeeper-znodes',
       from,
       serverVersion: version ?? 'unknown',
-      ...{ znodes, dataBytes, ephemerals, largestZnode: shownZnode(largest) },
+      znodes,
+      dataBytes,
+      ephemerals,
+      largestZnode: shownZnode(largest),
       ...claimed(claim),
     }),
   }
@@ -36,7 +39,9 @@ function claimed(claim: Consistency): { readonly claim: Consistency['claim'] } &
       return { claim: 'exact', zxid: hex(claim.zxid) }
     case 'except':
       return {
-        ...{ claim: 'except', zxid: hex(claim.zxid), changed: claim.changed.length },
+        claim: 'except',
+        zxid: hex(claim.zxid),
+        changed: claim.changed.length,
         changedFirst: claim.changed.slice(0, named).map(renderPath),
       }
     case 'fuzzy':

@@ -42,7 +42,9 @@ export interface Behind {
 /** All but agents, which come and go. */
 export const settingsIn = (registry: RegistrySummary): RegistrySummary => ({
   ...registry,
-  ...{ agents: [], unreachable: [], gone: [] },
+  agents: [],
+  unreachable: [],
+  gone: [],
 })
 
 /** Things that one of them has, and the other has not. */

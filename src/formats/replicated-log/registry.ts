@@ -178,7 +178,9 @@ const amountsIn = (message: WireMessage, number: number, name: string) =>
 
 export const summaryOf = (seen: Registry): RegistrySummary => ({
   agents: seen.slaves.slaves.map(({ info, deactivated }) => ({
-    ...{ id: info.id.value, hostname: info.hostname, ...ifSo(deactivated) },
+    id: info.id.value,
+    hostname: info.hostname,
+    ...ifSo(deactivated),
   })),
   unreachable: seen.unreachable.slaves.map(lostAgent),
   gone: seen.gone.slaves.map(lostAgent),

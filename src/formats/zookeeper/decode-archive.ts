@@ -68,7 +68,8 @@ export async function decodeZookeeperArchive(
         const tree = named.zxid === 0n && snapshot.latest === 0n ? newTree('3.4') : undefined
         young = tree
         chain = new ChainSoFar({
-          ...{ base: named.zxid, settledAfter },
+          base: named.zxid,
+          settledAfter,
           ...(tree && { onTransaction: transaction => applyTransaction(tree, transaction, '3.4') }),
         })
       } catch (error) {

@@ -101,5 +101,8 @@ const sameStat = (before: Znode, after: Znode): boolean => statFields.every(fiel
 const short = (znode: Znode | undefined, rules: ReplayRules): ZnodeInShort | undefined =>
   znode && {
     isEphemeral: shownOwner(znode.ephemeralOwner, rules) !== 0n,
-    ...{ bytes: znode.data?.length ?? null, version: znode.version, mzxid: znode.mzxid, mtime: znode.mtime },
+    bytes: znode.data?.length ?? null,
+    version: znode.version,
+    mzxid: znode.mzxid,
+    mtime: znode.mtime,
   }

@@ -72,7 +72,11 @@ export async function inspect(files: DataFiles, options: InspectOptions = {}): P
     const needed = neededLogs(logs, base.zxid)
     const touched = nothingTouched()
     const chain = await followLogs({
-      ...{ base: base.zxid, logs: needed, open: files.open, upTo, settledAfter: base.settledAfter },
+      base: base.zxid,
+      logs: needed,
+      open: files.open,
+      upTo,
+      settledAfter: base.settledAfter,
       ...(base.snapshot ? { onTransaction: transaction => touch(touched, transaction) } : {}),
     })
     note(chain.notes)

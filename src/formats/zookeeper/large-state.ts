@@ -122,7 +122,10 @@ export class DataTree {
     await this.#load(touched)
     let digest: Transaction['digest'] = null
     await followLogs({
-      ...{ base: this.#base.zxid, logs, open: this.#files.open, upTo: last },
+      base: this.#base.zxid,
+      logs,
+      open: this.#files.open,
+      upTo: last,
       onTransaction: transaction => {
         applyTransaction(this.tree, transaction, this.rules)
         digest = transaction.digest ?? digest

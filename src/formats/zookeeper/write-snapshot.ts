@@ -37,8 +37,18 @@ export function emptySnapshot(): Buffer {
 }
 
 const UNTOUCHED: Znode = {
-  ...{ data: Buffer.alloc(0), acl: OPEN_ACL, children: 0, ephemeralOwner: 0n },
-  ...{ czxid: 0n, mzxid: 0n, pzxid: 0n, ctime: 0, mtime: 0, version: 0, cversion: 0, aversion: 0 },
+  data: Buffer.alloc(0),
+  acl: OPEN_ACL,
+  children: 0,
+  ephemeralOwner: 0n,
+  czxid: 0n,
+  mzxid: 0n,
+  pzxid: 0n,
+  ctime: 0,
+  mtime: 0,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
 }
 
 function sealed(checksum: number): Buffer {

@@ -9,8 +9,11 @@ const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-c
 
 /** That is a warning of another check. */
 const noBackup = (wanted: string): Finding => ({
-  ...{ well: false, saw: 'there is no backup', wanted },
-  ...{ remedy: 'take a backup:  dcosctl backup', severity: 'note' },
+  well: false,
+  saw: 'there is no backup',
+  wanted,
+  remedy: 'take a backup:  dcosctl backup',
+  severity: 'note',
 })
 
 /** What every backup should have. */

@@ -22,7 +22,8 @@ interface Trend extends Omit<HealthCheck, 'ask' | 'overTime'> {
 }
 
 const overTime = ({ wanted, remedy, judge, ...check }: Trend): HealthCheck => ({
-  ...{ ...check, remedy },
+  ...check,
+  remedy,
   overTime: true,
   async ask(cluster, limit) {
     const { since, earlier } = await readingsOf(cluster)

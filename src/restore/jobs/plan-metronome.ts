@@ -25,7 +25,11 @@ function compared(then: readonly Job[], now: readonly Job[]): readonly ComparedJ
   return [
     ...then.map(job => compare(job, current.get(job.id))),
     ...surplus.map(job => ({
-      ...{ id: job.id, is: 'surplus' as const, fields: [], was: jobDigests(job), runsBy: [] },
+      id: job.id,
+      is: 'surplus' as const,
+      fields: [],
+      was: jobDigests(job),
+      runsBy: [],
       dependsOn: dependenciesOf(job),
     })),
   ].toSorted((a, b) => (a.id < b.id ? -1 : 1))

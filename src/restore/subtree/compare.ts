@@ -145,7 +145,10 @@ export class Comparison {
     const acls = [...this.#acls, ...waiting, ...later.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
     acls.sort((a, b) => (a.path < b.path ? 1 : -1))
     return {
-      ...{ creates, sets: this.#sets, acls, counters },
+      creates,
+      sets: this.#sets,
+      acls,
+      counters,
       ...this.#removals(),
       inTheWay: this.#inTheWay,
       unseen: [...this.#unseen, ...hidden],

@@ -29,7 +29,9 @@ export const restoreSubtree: Does<'restore-subtree'> = {
     const options = {
       hasCredentials: world.file.zookeeper.auth !== undefined,
       hasContainers: hasContainers(await oldestServer(world)),
-      ...{ signal, say, onProgress: reportProgress(say) },
+      signal,
+      say,
+      onProgress: reportProgress(say),
     }
     const { created, set, acls, removed, counted } = await withPipe(
       world,

@@ -33,7 +33,13 @@ export async function planRebuiltZookeeper(
   const patience = patienceOf(world.file)
   const leads = members.some(({ name, stands }) => name === node && stands === 'leads')
   return rebuildZookeeper({
-    ...{ cluster: world.file.cluster, node, others, version, room, accepted, patience },
+    cluster: world.file.cluster,
+    node,
+    others,
+    version,
+    room,
+    accepted,
+    patience,
     notes: [
       `ZooKeeper on ${node} starts with no data and copies everything from the other masters. No backup is needed, and nothing is lost.`,
       `ZooKeeper keeps running on ${others.join(' and ')}.${leads ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other master may go down.`,

@@ -55,7 +55,10 @@ export const planZookeeper: Planner = async (world, backup, options) => {
       room,
     },
     notes: previewZookeeper({
-      ...{ at, leftOut, marks, versions },
+      at,
+      leftOut,
+      marks,
+      versions,
       differences: isAlive ? await differencesTo(proven.state, current.state) : current,
       backAfter: patience.master.within,
     }),

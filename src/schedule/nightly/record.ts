@@ -17,7 +17,10 @@ const record = z.strictObject({
   /** Null while it is running, or if it was killed. */
   ended: z
     .strictObject({
-      ...{ at: z.iso.datetime(), exit: z.number(), code: z.string(), what: z.string() },
+      at: z.iso.datetime(),
+      exit: z.number(),
+      code: z.string(),
+      what: z.string(),
       /** `code` as 0.1.0 called it, for programs that read this file. */
       was: z.string().exactOptional(),
     })

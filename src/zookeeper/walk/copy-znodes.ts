@@ -91,7 +91,10 @@ export async function copyZnodes(pipe: BatchClient, signal: AbortSignal): Promis
     ephemerals: all.filter(({ isEphemeral }) => isEphemeral).length,
   }
   return {
-    ...{ claim, looks, largest, ...totals },
+    claim,
+    looks,
+    largest,
+    ...totals,
     async *bytes() {
       yield Buffer.from(`${headOf(claim, totals)}\n`)
       yield* lines.bytes()

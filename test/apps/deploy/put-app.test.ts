@@ -31,7 +31,12 @@ async function setUp(apps: Parameters<typeof fakeMarathon>[0] = []) {
 beforeEach(() => setUp())
 
 const action = (more: Partial<Extract<Action, { do: 'put-app' }>> = {}): Extract<Action, { do: 'put-app' }> => ({
-  ...{ do: 'put-app', kind: 'app', id: '/a', source, was: null, within: 1 },
+  do: 'put-app',
+  kind: 'app',
+  id: '/a',
+  source,
+  was: null,
+  within: 1,
   ...more,
 })
 const look = (more = {}) => putApp.look(action(more), world, contextOf())
@@ -135,7 +140,11 @@ test('a pod is created by POST and set by PUT, from the spec in its status', asy
 
 describe('an app that is to go', () => {
   const gone = (was: string): Extract<Action, { do: 'remove-app' }> => ({
-    ...{ do: 'remove-app', kind: 'app', id: '/x', was, within: 1 },
+    do: 'remove-app',
+    kind: 'app',
+    id: '/x',
+    was,
+    within: 1,
   })
 
   test('is absent, removed, and in place', async () => {

@@ -22,7 +22,10 @@ const balancer = { id: '/marathon-lb', instances: 1, labels: { DCOS_PACKAGE_NAME
 
 /** An app that can be deployed side by side; what `more` says differs. */
 export const web = (more: JsonObject = {}) => ({
-  ...{ id: '/shop/web', cmd: 'serve 1', instances: 3, healthChecks: [{ protocol: 'HTTP', path: '/' }] },
+  id: '/shop/web',
+  cmd: 'serve 1',
+  instances: 3,
+  healthChecks: [{ protocol: 'HTTP', path: '/' }],
   portDefinitions: [{ port: 10000 }],
   labels: { HAPROXY_GROUP: 'external', HAPROXY_DEPLOYMENT_GROUP: 'shop-web' },
   ...more,
@@ -111,7 +114,10 @@ function withTasks(app: Json): JsonObject {
   const name = textAt(rest, 'id')
   const first = 31000 + (hash(JSON.stringify(rest)) % 1000) * 10
   const tasks = Array.from({ length: Number(instances ?? 1) }, (_each, index) => ({
-    ...{ id: `${name}.${first + index}`, host: '127.0.0.21', slaveId: '68f22737-S0', ports: [first + index] },
+    id: `${name}.${first + index}`,
+    host: '127.0.0.21',
+    slaveId: '68f22737-S0',
+    ports: [first + index],
     state: 'TASK_RUNNING',
   }))
   return { ...objectAt({ app }, 'app'), tasks, tasksHealthy: tasks.length }
@@ -174,7 +180,9 @@ export class Machine {
     return {
       by: { user: 'ann', host: 'control-1', pid: 7 },
       world: this.cluster.world,
-      ...{ performers, checkers, clock: virtualClock() },
+      performers,
+      checkers,
+      clock: virtualClock(),
       choose: async () => ({ wait: 'there is nothing to choose' }),
       journal: {
         append: async events => {

@@ -121,7 +121,12 @@ describe('an archive of genconf', () => {
 
 test('verify understands each by the same decoder', async () => {
   const object = (kind: string) => ({
-    ...{ name: 'it', bytes: 1, sha256: '', plainBytes: 1, plainSha256: '', level: 'stored' as const },
+    name: 'it',
+    bytes: 1,
+    sha256: '',
+    plainBytes: 1,
+    plainSha256: '',
+    level: 'stored' as const,
     content: contentOf(kind),
   })
   const nothing = () => streamed(Buffer.from('nothing'))

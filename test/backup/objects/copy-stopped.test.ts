@@ -58,7 +58,10 @@ function nodeWhere(fake: FakeWorld, answers: { copied?: boolean; active?: boolea
 }
 
 const context = {
-  ...{ run: 'r1', part: 'zookeeper/copy', attempt: 1, token: 7 },
+  run: 'r1',
+  part: 'zookeeper/copy',
+  attempt: 1,
+  token: 7,
   signal: new AbortController().signal,
   say: () => {},
 }

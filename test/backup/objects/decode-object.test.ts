@@ -13,7 +13,11 @@ import { contentOf } from '../../store/content-of.ts'
 
 const object = (kind: string): BackupObject => ({
   name: 'x.zst',
-  ...{ bytes: 1, sha256: '0'.repeat(64), plainBytes: 1, plainSha256: '0'.repeat(64), level: 'stored' },
+  bytes: 1,
+  sha256: '0'.repeat(64),
+  plainBytes: 1,
+  plainSha256: '0'.repeat(64),
+  level: 'stored',
   content: contentOf(kind),
 })
 const kinds = ['zookeeper-files', 'replicated-logs', 'node-files', 'mesos-state'] as const

@@ -70,14 +70,12 @@ describe('a young server, whose transactions are all in its logs', () => {
     const zxid = BigInt(wanted.summary.zxid)
     for (const fuzzEnd of [0n, zxid, 'at rest'] as const)
       expect(await decodeZookeeperArchive(inPieces(archive), { fuzzEnd })).toMatchObject({
-        ...{
-          snapshotZxid: 0n,
-          znodesInLogs: wanted.znodes.length,
-          exactAt: zxid,
-          lastZxid: zxid,
-          broken: false,
-          notes: [],
-        },
+        snapshotZxid: 0n,
+        znodesInLogs: wanted.znodes.length,
+        exactAt: zxid,
+        lastZxid: zxid,
+        broken: false,
+        notes: [],
       })
     const file = join(scratch(), 'files.tar')
     writeFileSync(file, archive)

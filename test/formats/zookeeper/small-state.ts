@@ -9,9 +9,18 @@ import { snapshotFile, type WrittenZnode } from './write-files.ts'
 export type Content = Readonly<Record<string, string>>
 
 const znode = (path: string, data: string): WrittenZnode => ({
-  ...{ path, data: Buffer.from(data), aclId: data.startsWith('acl') ? 1n : -1n },
-  ...{ czxid: 1n, mzxid: 1n, pzxid: 1n, ctime: 1000, mtime: 1000 },
-  ...{ version: 0, cversion: 0, aversion: 0, ephemeralOwner: data === 'ephemeral' ? 0xf000000000000001n : 0n },
+  path,
+  data: Buffer.from(data),
+  aclId: data.startsWith('acl') ? 1n : -1n,
+  czxid: 1n,
+  mzxid: 1n,
+  pzxid: 1n,
+  ctime: 1000,
+  mtime: 1000,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: data === 'ephemeral' ? 0xf000000000000001n : 0n,
 })
 
 export const whole = (content: Content): ReadonlyMap<string, string> => {

@@ -30,8 +30,18 @@ const data = fc.oneof(
   fc.oneof(fc.nat(700), fc.constantFrom(0, 131_072, 140_000, 1_200_000)).map(length => Buffer.alloc(length, 'data')),
 )
 const znode: fc.Arbitrary<Znode> = fc.record({
-  ...{ data, acl, czxid: zxid, mzxid: zxid, pzxid: zxid, ephemeralOwner: zxid, ctime: time, mtime: time },
-  ...{ version: int, cversion: int, aversion: int, children: fc.nat(1000) },
+  data,
+  acl,
+  czxid: zxid,
+  mzxid: zxid,
+  pzxid: zxid,
+  ephemeralOwner: zxid,
+  ctime: time,
+  mtime: time,
+  version: int,
+  cversion: int,
+  aversion: int,
+  children: fc.nat(1000),
 })
 /** Paths that begin with others, of bytes that are no UTF-8, and of other lengths. */
 const key = fc.oneof(
@@ -82,8 +92,18 @@ test('what was put in is there, changed as it was, and what was taken out is not
 test('many come and go, and nothing is lost when the table grows', () => {
   const table = new ZnodeTable()
   const plain: Znode = {
-    ...{ data: Buffer.from('some'), acl: OPEN_ACL, children: 0, version: 1, cversion: 2, aversion: 3 },
-    ...{ czxid: 1n, mzxid: 2n, pzxid: 3n, ephemeralOwner: 0n, ctime: 4, mtime: 5 },
+    data: Buffer.from('some'),
+    acl: OPEN_ACL,
+    children: 0,
+    version: 1,
+    cversion: 2,
+    aversion: 3,
+    czxid: 1n,
+    mzxid: 2n,
+    pzxid: 3n,
+    ephemeralOwner: 0n,
+    ctime: 4,
+    mtime: 5,
   }
   for (let at = 0; at < 20_000; at++) put(table, `/group-${at % 7}/name-${at}`, { ...plain, version: at })
   for (let at = 0; at < 20_000; at += 3) table.remove(table.findKey(`/group-${at % 7}/name-${at}`))

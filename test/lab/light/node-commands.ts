@@ -158,15 +158,13 @@ async function systemdRun(systemd: SimulatedSystemd, args: readonly string[], is
   if (delay !== undefined && !/^\d+s?$/.test(delay)) return refused(`Failed to parse timer value: ${delay}`)
   const name = withType(values.unit ?? `run-${process.hrtime.bigint()}`)
   const service = {
-    ...{
-      requires: [],
-      before: [],
-      after: [],
-      environment: {},
-      environmentFiles: [],
-      oneshot: false,
-      remains: values['remain-after-exit'],
-    },
+    requires: [],
+    before: [],
+    after: [],
+    environment: {},
+    environmentFiles: [],
+    oneshot: false,
+    remains: values['remain-after-exit'],
     main: { argv, user: values.uid },
   }
   const failure = await systemd.runTransient(

@@ -93,7 +93,13 @@ function cloudRoles({ name, role, masters, agents }: NodeSpec): readonly string[
 function identity(spec: NodeSpec, packages: readonly Package[], role: string): readonly NodeFile[] {
   const { name, address, masters, agents, clusterId, bootstrapUrl } = spec
   const config: NodeConfig = {
-    ...{ name, role: spec.role, address, masters, agents, clusterId, bootstrapUrl },
+    name,
+    role: spec.role,
+    address,
+    masters,
+    agents,
+    clusterId,
+    bootstrapUrl,
     root: spec.root ?? '/',
     timing: { ...labTiming, ...spec.timing },
   }

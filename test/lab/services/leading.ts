@@ -302,12 +302,20 @@ export class Leading {
     const framework = this.#frameworks.get(frameworkId)
     if (agent === undefined || framework === undefined || !isActive(agent)) return
     const task: Task = {
-      ...{ id: taskId, name, frameworkId, agentId, state: 'TASK_RUNNING', cpus, mem, role: framework.role },
-      ...{ containerId: randomUUID(), startingAt: now(), runningAt: now(), executorPid: 4711 },
-      ...{
-        statusUuid: Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64'),
-        address: agent.info.hostname,
-      },
+      id: taskId,
+      name,
+      frameworkId,
+      agentId,
+      state: 'TASK_RUNNING',
+      cpus,
+      mem,
+      role: framework.role,
+      containerId: randomUUID(),
+      startingAt: now(),
+      runningAt: now(),
+      executorPid: 4711,
+      statusUuid: Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64'),
+      address: agent.info.hostname,
     }
     this.#tasks.set(taskId, task)
     this.#tell(this.#agentLinks.get(agentId), { kind: 'launch', task })

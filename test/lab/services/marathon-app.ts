@@ -55,7 +55,9 @@ export function appOf(id: string, asked: JsonObject, version: string, before: Ap
     ...(Array.isArray(ports) && !given.portDefinitions ? { portDefinitions: ports.map(port => ({ port })) } : {}),
   }
   const app = {
-    ...{ id, definition, version },
+    id,
+    definition,
+    version,
     instances: numberAt(definition, 'instances'),
     cpus: numberAt(definition, 'cpus'),
     mem: numberAt(definition, 'mem'),

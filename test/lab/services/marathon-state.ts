@@ -55,7 +55,9 @@ export class MarathonState {
       return before !== undefined && !onlyScaled(before, app.definition)
     })
     const deployment: Deployment = {
-      ...{ id: randomUUID(), version, began: Date.now() },
+      id: randomUUID(),
+      version,
+      began: Date.now(),
       apps: [...put.map(({ id }) => id), ...remove],
       replaces: replaced.flatMap(app => tasksOfApp(this.tasks, app).map(({ id }) => id)),
     }

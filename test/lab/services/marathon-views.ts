@@ -97,7 +97,10 @@ export function groups(facts: MarathonFacts, id = '/'): JsonObject {
 const deploymentView = (id: string, version: string, affected: readonly string[]): Json => {
   const actions = affected.map(app => ({ action: 'ScaleApplication', app }))
   return {
-    ...{ id, version, affectedApps: affected, affectedPods: [] },
+    id,
+    version,
+    affectedApps: affected,
+    affectedPods: [],
     steps: [{ actions }, { actions }],
     currentActions: actions.map(action => ({ ...action, readinessCheckResults: [] })),
     currentStep: 1,

@@ -34,8 +34,16 @@ const latch = new LeaderLatch({
 })
 
 const facts = (): MarathonFacts => ({
-  ...{ address, version, elected: latch.leader === self, leader: latch.leader, frameworkId, leaderSince, startTime },
-  ...{ apps: state?.apps ?? [], deployments: state?.deployments ?? [], tasks: state?.tasks ?? [] },
+  address,
+  version,
+  elected: latch.leader === self,
+  leader: latch.leader,
+  frameworkId,
+  leaderSince,
+  startTime,
+  apps: state?.apps ?? [],
+  deployments: state?.deployments ?? [],
+  tasks: state?.tasks ?? [],
   deploymentRuns: faultIsOn(config.root, 'deployment-running'),
 })
 

@@ -71,7 +71,11 @@ election.on('leader', (found, itIsUs) => {
   if (itIsUs && leading === undefined) {
     console.log('Elected as the leading master')
     leading = new Leading({
-      ...{ identity, timing, registrar, overlay, die },
+      identity,
+      timing,
+      registrar,
+      overlay,
+      die,
       tasksStay: () => faultIsOn(config.root, 'tasks-do-not-end'),
     })
   }

@@ -238,8 +238,14 @@ export function roles({ cluster }: MasterView): JsonObject {
     roles: [...byRole].map(([name, of]) => {
       const used = summed(sum(tasksOf(cluster, task => task.role === name && task.state === 'TASK_RUNNING')))
       return {
-        ...{ name, weight: 1, quota: { role: name, guarantee: {}, limit: {}, consumed: used } },
-        ...{ resources: used, allocated: used, offered: {}, reserved: {}, frameworks: of.map(({ id }) => id) },
+        name,
+        weight: 1,
+        quota: { role: name, guarantee: {}, limit: {}, consumed: used },
+        resources: used,
+        allocated: used,
+        offered: {},
+        reserved: {},
+        frameworks: of.map(({ id }) => id),
       }
     }),
   }

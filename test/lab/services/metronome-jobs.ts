@@ -9,11 +9,24 @@ type Job = { readonly id: string; readonly spec: JsonObject; readonly schedules:
 const root = '/metronome/state/job-specs'
 
 const runDefaults: JsonObject = {
-  ...{ cpus: 1, mem: 128, disk: 0, gpus: 0, env: {}, placement: { constraints: [] }, artifacts: [] },
-  ...{ maxLaunchDelay: 3600, volumes: [], restart: { policy: 'NEVER' }, secrets: {}, networks: [] },
+  cpus: 1,
+  mem: 128,
+  disk: 0,
+  gpus: 0,
+  env: {},
+  placement: { constraints: [] },
+  artifacts: [],
+  maxLaunchDelay: 3600,
+  volumes: [],
+  restart: { policy: 'NEVER' },
+  secrets: {},
+  networks: [],
 }
 const scheduleDefaults: JsonObject = {
-  ...{ timezone: 'UTC', startingDeadlineSeconds: 900, concurrencyPolicy: 'ALLOW', enabled: true },
+  timezone: 'UTC',
+  startingDeadlineSeconds: 900,
+  concurrencyPolicy: 'ALLOW',
+  enabled: true,
 }
 
 const specOf = (id: string, asked: JsonObject): JsonObject => ({

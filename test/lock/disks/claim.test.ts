@@ -22,7 +22,10 @@ const dead = { ...me, pid: 2 ** 30 }
 const other = { user: 'ben', host: 'laptop-b', pid: 7 }
 
 const run = (name: string, who = me): Taking => ({
-  ...{ run: name, runbook: 'restore', cluster: 'c-1', who },
+  run: name,
+  runbook: 'restore',
+  cluster: 'c-1',
+  who,
   kind: 'changing',
   now: () => new Date('2026-11-20T02:00:00Z'),
 })
@@ -46,8 +49,15 @@ describe('taking', () => {
     expect(claim.hold.token).toBe(42)
     expect(['m1', 'm2', 'm3'].map(master => JSON.parse(masters.claimOn(master) ?? '{}'))).toEqual(
       Array(3).fill({
-        ...{ format: 1, cluster: 'c-1', run: 'r1', runbook: 'restore', kind: 'changing', who: me },
-        ...{ since: '2026-11-20T02:00:00.000Z', state: 'running', token: 42 },
+        format: 1,
+        cluster: 'c-1',
+        run: 'r1',
+        runbook: 'restore',
+        kind: 'changing',
+        who: me,
+        since: '2026-11-20T02:00:00.000Z',
+        state: 'running',
+        token: 42,
       }),
     )
     await claim.hold.assertHeld()
@@ -244,7 +254,9 @@ describe('going on', () => {
 
     expect(resumed.hold.token).toBe(first.hold.token + 1)
     expect(JSON.parse(masters.claimOn('m1') ?? '{}')).toMatchObject({
-      ...{ state: 'running', runbook: 'restore', since: '2026-11-20T02:00:00.000Z' },
+      state: 'running',
+      runbook: 'restore',
+      since: '2026-11-20T02:00:00.000Z',
     })
     await resumed.hold.assertHeld()
   })

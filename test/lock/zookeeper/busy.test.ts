@@ -15,11 +15,7 @@ function claim(state: ClaimNode['state'], token = 1): LockState['claim'] {
 
 const holder = (token: number): LockState['holder'] => ({
   node: { format: 1, run: 'r1', who, since, token },
-  stat: {
-    ...{ version: 0, cversion: 0, aversion: 0, czxid: 1n, mzxid: 1n, pzxid: 1n },
-    ...{ created: new Date(since), modified: new Date(since) },
-    ...{ ephemeralOwner: '0000000000000001', dataLength: 1, numChildren: 0 },
-  },
+  stat: { version: 0, czxid: 1n, ephemeralOwner: '0000000000000001' },
 })
 
 /** What a look sees, one after the other; the last one again and again. */

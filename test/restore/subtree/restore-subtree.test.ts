@@ -79,8 +79,14 @@ describe(name, unless(why), () => {
 
   const planned = (only: string, over: Partial<RestoreOptions> = {}): Promise<DcosPlan> =>
     planSubtree(world, manifest, {
-      ...{ only: { what: 'path', path: only }, at: undefined, into: undefined, how: 'merge' },
-      ...{ node: undefined, identity: undefined, accepted: [], ...over },
+      only: { what: 'path', path: only },
+      at: undefined,
+      into: undefined,
+      how: 'merge',
+      node: undefined,
+      identity: undefined,
+      accepted: [],
+      ...over,
     })
 
   function subtreeOf({ stages }: DcosPlan): Subtree {
@@ -89,8 +95,12 @@ describe(name, unless(why), () => {
     throw new Error('the plan restores no subtree')
   }
   const context = (token = 1) => ({
-    ...{ run: 'run-1', part: 'subtree/restore', attempt: 1, token },
-    ...{ signal: new AbortController().signal, say: () => {} },
+    run: 'run-1',
+    part: 'subtree/restore',
+    attempt: 1,
+    token,
+    signal: new AbortController().signal,
+    say: () => {},
   })
   const look = (subtree: Subtree) =>
     performers['restore-subtree'].look({ do: 'restore-subtree', ...subtree }, world, context())

@@ -299,7 +299,10 @@ describe(name, unless(why), () => {
 
       const acls = [...(await held(pipe, top))].map(([path, { acl }]) => [path.slice(top.length), acl])
       expect(Object.fromEntries(acls), `cut behind request ${requests}`).toEqual({
-        ...{ '': [mine], '/a': [mine], '/a/b': [mine], '/a/b/c': [mine] },
+        '': [mine],
+        '/a': [mine],
+        '/a/b': [mine],
+        '/a/b/c': [mine],
       })
     }
   }, 60_000)

@@ -13,7 +13,11 @@ const masters = ['m1', 'm2', 'm3']
 const patience = { within: 60, every: 1, steady: 0 }
 const common = {
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
-  ...{ masters, version: '2.1.1', room: 1, notes: [], accepted: [] },
+  masters,
+  version: '2.1.1',
+  room: 1,
+  notes: [],
+  accepted: [],
   patience: { cluster: patience, master: patience },
 }
 const source = { store: '/s', backup: 'b', object: 'zookeeper/files.tar.zst', sha256: 'ab'.repeat(32), identity: null }
@@ -24,7 +28,8 @@ const zookeeper = restoreZookeeper({
 })
 const oneLog = emptyReplicatedLogs({
   ...common,
-  ...{ masters: ['m2'], others: ['m1', 'm3'] },
+  masters: ['m2'],
+  others: ['m1', 'm3'],
   lay: { do: 'lay-log-image', masters: ['m2'], source: null, room: 1 },
 })
 const oneServer = rebuildZookeeper({ ...common, node: 'm2', others: ['m1', 'm3'] })

@@ -77,7 +77,12 @@ export function swapMasters(): SwapMasters {
 
 /** Of the driver with this token. */
 export const contextOf = (token: number, more: Partial<StepContext> = {}): StepContext => ({
-  ...{ run, part: 'swap/data', attempt: 1, token, signal: new AbortController().signal, say: () => undefined },
+  run,
+  part: 'swap/data',
+  attempt: 1,
+  token,
+  signal: new AbortController().signal,
+  say: () => undefined,
   ...more,
 })
 

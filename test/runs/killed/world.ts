@@ -24,7 +24,12 @@ export function worldAt(port: number): World {
 
 /** A run that has nothing to do: what matters here is what stands around its steps. */
 export const planFor = ({ file }: World, how: Pick<DcosPlan, 'lock' | 'onFailure'>): DcosPlan => ({
-  ...{ format: 1, runbook: how.onFailure === 'pause' ? 'upgrade' : 'backup', cluster: file.cluster },
-  ...{ title: 'Do nothing', notes: [], accepted: [], stages: [] },
+  format: 1,
+  runbook: how.onFailure === 'pause' ? 'upgrade' : 'backup',
+  cluster: file.cluster,
+  title: 'Do nothing',
+  notes: [],
+  accepted: [],
+  stages: [],
   ...how,
 })

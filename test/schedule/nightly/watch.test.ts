@@ -30,7 +30,9 @@ const good = {
   backup: '2026-11-26T020000Z-7f3a',
   started: '2026-11-26T02:00:01.000Z',
   finished: '2026-11-26T02:00:31.000Z',
-  ...{ bytes: 11154, objects: 10, level: 'stored' as const },
+  bytes: 11154,
+  objects: 10,
+  level: 'stored' as const,
 }
 
 async function night(notify: (url: string) => object = () => ({})) {
@@ -65,7 +67,10 @@ async function night(notify: (url: string) => object = () => ({})) {
     record: lastBackupPath(environment, cluster.name),
     metrics: () => readFileSync(join(folder, 'lab.prom'), 'utf8'),
     watching: {
-      ...{ file: fileOf(text), configPath: '/etc/dcosctl/lab.yaml', environment, skipBeside: false },
+      file: fileOf(text),
+      configPath: '/etc/dcosctl/lab.yaml',
+      environment,
+      skipBeside: false,
       complain: (line: string) => void complaints.push(line),
     },
   }

@@ -24,7 +24,11 @@ export async function work(what: Work, store: Store, run: string, { large = fals
   const fake = fakeWorld({ store })
   const { world } = fake
   const context: StepContext = {
-    ...{ run, part: 'backup/take', attempt: 1, token: 0, signal: new AbortController().signal },
+    run,
+    part: 'backup/take',
+    attempt: 1,
+    token: 0,
+    signal: new AbortController().signal,
     say: () => {},
   }
   if (what === 'take') {

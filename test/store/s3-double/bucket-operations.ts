@@ -40,16 +40,18 @@ export const bucketOperations: Operations = {
     const last = page.at(-1)?.key
     const isTruncated = page.length < there.length
     const body = xml('ListBucketResult', {
-      ...{
-        Name: request.bucket,
-        Prefix: prefix,
-        KeyCount: page.length,
-        MaxKeys: state.pageSize,
-        IsTruncated: isTruncated,
-      },
+      Name: request.bucket,
+      Prefix: prefix,
+      KeyCount: page.length,
+      MaxKeys: state.pageSize,
+      IsTruncated: isTruncated,
       ...(isTruncated && last !== undefined ? { NextContinuationToken: Buffer.from(last).toString('base64') } : {}),
       Contents: page.map(({ key, version: { modified, etag, bytes } }) => ({
-        ...{ Key: key, LastModified: modified.toISOString(), ETag: etag, Size: bytes.length, StorageClass: 'STANDARD' },
+        Key: key,
+        LastModified: modified.toISOString(),
+        ETag: etag,
+        Size: bytes.length,
+        StorageClass: 'STANDARD',
       })),
     })
     return { status: 200, body }
@@ -70,7 +72,10 @@ export const bucketOperations: Operations = {
     const page = all.slice(0, state.pageSize)
     const last = page.at(-1)
     const body = xml('ListMultipartUploadsResult', {
-      ...{ Bucket: request.bucket, Prefix: prefix, MaxUploads: state.pageSize, IsTruncated: page.length < all.length },
+      Bucket: request.bucket,
+      Prefix: prefix,
+      MaxUploads: state.pageSize,
+      IsTruncated: page.length < all.length,
       ...(last === undefined ? {} : { NextKeyMarker: last.key, NextUploadIdMarker: last.id }),
       Upload: page.map(({ key, id, initiated }) => ({ Key: key, UploadId: id, Initiated: initiated.toISOString() })),
     })

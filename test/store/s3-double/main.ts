@@ -13,7 +13,8 @@ const { values } = parseArgs({
 })
 const { bucket, versions, lock, port, address } = values
 const { endpoint, accessKey, secretKey } = await startS3Double({
-  ...{ port: Number(port), address },
+  port: Number(port),
+  address,
   buckets: { [bucket]: { versions, lock } },
 })
 process.stdout.write(`${JSON.stringify({ endpoint, bucket, accessKey, secretKey })}\n`)

@@ -51,11 +51,17 @@ export const multipartOperations: Operations = {
     const page = all.slice(0, state.pageSize)
     const last = page.at(-1)?.[0]
     const body = xml('ListPartsResult', {
-      ...{ Bucket: request.bucket, Key: request.key, UploadId: upload.id, MaxParts: state.pageSize },
+      Bucket: request.bucket,
+      Key: request.key,
+      UploadId: upload.id,
+      MaxParts: state.pageSize,
       IsTruncated: page.length < all.length,
       ...(last === undefined ? {} : { NextPartNumberMarker: last }),
       Part: page.map(([PartNumber, { bytes, etag, modified }]) => ({
-        ...{ PartNumber, LastModified: modified.toISOString(), ETag: etag, Size: bytes.length },
+        PartNumber,
+        LastModified: modified.toISOString(),
+        ETag: etag,
+        Size: bytes.length,
       })),
     })
     return { status: 200, body }
@@ -68,8 +74,13 @@ export const multipartOperations: Operations = {
     const parts = partsNamed(String(request.payload.bytes), upload)
     const bytes = Buffer.concat(parts.map(part => part.bytes))
     const version: Version = {
-      ...{ id: bucket.hasVersions ? newId() : 'null', bytes, modified: state.now(), isMarker: false },
-      ...{ etag: etagOfParts(parts.map(part => part.etag)), headers: upload.headers, retention: upload.retention },
+      id: bucket.hasVersions ? newId() : 'null',
+      bytes,
+      modified: state.now(),
+      isMarker: false,
+      etag: etagOfParts(parts.map(part => part.etag)),
+      headers: upload.headers,
+      retention: upload.retention,
     }
     bucket.uploads.delete(upload.id)
     add(bucket, upload.key, version)

@@ -15,13 +15,11 @@ export const objectOperations: Operations = {
     refuseUnlessNew(request, state)
     const { bytes } = payload
     const version: Version = {
-      ...{
-        id: bucket.hasVersions ? newId() : 'null',
-        bytes,
-        etag: etagOf(bytes),
-        modified: state.now(),
-        isMarker: false,
-      },
+      id: bucket.hasVersions ? newId() : 'null',
+      bytes,
+      etag: etagOf(bytes),
+      modified: state.now(),
+      isMarker: false,
       headers: {
         ...created.headers,
         ...(headers.has('x-amz-checksum-crc32') || payload.crc32 ? { 'x-amz-checksum-crc32': crc32Of(bytes) } : {}),

@@ -82,7 +82,11 @@ export async function startS3Double(options: S3DoubleOptions = {}): Promise<S3Do
   if (at === null || typeof at === 'string') throw new Error('the S3 double has no port')
   return {
     endpoint: `http://${address}:${at.port}`,
-    ...{ accessKey, secretKey, requests, buckets: state.buckets, inject: injected.inject },
+    accessKey,
+    secretKey,
+    requests,
+    buckets: state.buckets,
+    inject: injected.inject,
     async stop() {
       server.closeAllConnections()
       await new Promise(closed => server.close(closed))

@@ -39,7 +39,10 @@ function unsatisfiedConstraints(workload: Workload, cluster: LiveCluster): reado
 }
 
 const units: Readonly<Record<keyof AgentSize, string>> = {
-  ...{ cpus: 'CPUs', mem: 'MB of memory', disk: 'MB of disk', gpus: 'GPUs' },
+  cpus: 'CPUs',
+  mem: 'MB of memory',
+  disk: 'MB of disk',
+  gpus: 'GPUs',
 }
 
 /** Some agents satisfy its constraints, but none is large enough. */

@@ -37,8 +37,13 @@ const remark = /^(_.*|\$schema|\/\/.*|#.*|description|comments?|notes?)$/i
 
 /** Fields of an app that people often write one level too high. */
 const homes: Readonly<Record<string, string>> = {
-  ...{ volumes: 'container', portMappings: 'container', docker: 'container', image: 'container.docker' },
-  ...{ forcePullImage: 'container.docker', privileged: 'container.docker', parameters: 'container.docker' },
+  volumes: 'container',
+  portMappings: 'container',
+  docker: 'container',
+  image: 'container.docker',
+  forcePullImage: 'container.docker',
+  privileged: 'container.docker',
+  parameters: 'container.docker',
 }
 
 export const unknownField: Rule = {
@@ -71,7 +76,9 @@ const isWrongNumber = ({ isThere, number, text }: LocatedValue): boolean =>
 export const isUnquoted = ({ value }: LocatedValue): boolean => typeof value === 'number' || typeof value === 'boolean'
 
 export const notText = (at: LocatedValue, name: string): RuleProblem => ({
-  ...{ at, message: `${name} is not text.`, suggestion: 'put its value in quotes, or let --fix do it' },
+  at,
+  message: `${name} is not text.`,
+  suggestion: 'put its value in quotes, or let --fix do it',
   fixes: [{ path: at.path, quoted: true }],
 })
 
@@ -86,7 +93,9 @@ export const invalidValue: Rule = {
       ...amounts.map(([name, at]) => {
         const number = /^\d+(\.\d+)?$/.test(at.text ?? '') ? Number(at.text) : undefined
         return {
-          ...{ at, message: `${name} is not a number.`, suggestion: `write "${name}": ${number ?? 1}` },
+          at,
+          message: `${name} is not a number.`,
+          suggestion: `write "${name}": ${number ?? 1}`,
           ...(number === undefined ? {} : { fixes: [{ path: at.path, value: number }] }),
         }
       }),
