@@ -19,3 +19,9 @@ export function notInstalled(programs: readonly string[]): string | undefined {
   const missing = programs.filter(program => !folders.some(folder => existsSync(resolve(folder, program))))
   return missing.length === 0 ? undefined : `not installed: ${missing.join(', ')}`
 }
+
+const leftToCi = 'is optional and not installed (.ci/run installs it)'
+
+/** The reason where a program is missing that bin/test does not install. Only CI counts that as a failure. */
+export const optional = (program: string): string => `${program} ${leftToCi}`
+export const isOptional = (reason: string | undefined): boolean => reason?.endsWith(leftToCi) ?? false

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { optional } from './needs.ts'
 import { scratch } from './scratch.ts'
 import { summaryOf } from './summary.ts'
 
@@ -30,6 +31,13 @@ test('skipped tests are counted by reason, above the last line', () => {
     good: true,
     lines: [`skipped 2: ${lab}`, 'skipped 1: not installed: age', '1 passed, 0 failed, 3 skipped'],
   })
+})
+
+test('a test of an optional program may be skipped, except in CI', () => {
+  const paths = [reportOf([one('a', 'passed'), one('b', 'skipped', optional('Mesos'))])]
+
+  expect(summaryOf(paths, { runsEverything: true }).good).toBe(true)
+  expect(summaryOf(paths, { runsEverything: true, withOptional: true }).good).toBe(false)
 })
 
 test('where everything can run, a skipped test is a failure', () => {

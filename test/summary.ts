@@ -1,7 +1,9 @@
 // Adds up vitest's JSON reports: names what failed, says why tests were skipped, and closes with one line of counts.
 import { existsSync, readFileSync } from 'node:fs'
+import { parseArgs } from 'node:util'
 import { z } from 'zod'
 import { labUnavailable } from './lab/requirements.ts'
+import { isOptional } from './needs.ts'
 
 const report = z.object({
   success: z.boolean(),
@@ -26,8 +28,14 @@ interface Summary {
   readonly good: boolean
 }
 
-/** With `runsEverything` a skipped test is a failure: it would be one that nobody ever runs. */
-export function summaryOf(paths: readonly string[], { runsEverything }: { readonly runsEverything: boolean }): Summary {
+interface Machine {
+  /** A skipped test is a failure: it would be one that nobody ever runs. */
+  readonly runsEverything: boolean
+  /** That also holds for tests of the programs that only .ci/run installs. */
+  readonly withOptional?: boolean
+}
+
+export function summaryOf(paths: readonly string[], { runsEverything, withOptional }: Machine): Summary {
   const missing = paths.filter(path => !existsSync(path)).map(path => `no report was written: ${path}`)
   const reports = paths
     .filter(path => existsSync(path))
@@ -39,8 +47,9 @@ export function summaryOf(paths: readonly string[], { runsEverything }: { readon
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed')
   const failures = [...missing, ...reports.flatMap(failuresIn)]
   if (passed.length === 0) failures.push('no test has passed')
+  const required = skipped.filter(({ meta }) => withOptional || !isOptional(meta.skipped))
   if (runsEverything)
-    failures.push(...skipped.map(({ fullName }) => `skipped, although this machine can run it: ${fullName}`))
+    failures.push(...required.map(({ fullName }) => `skipped, although this machine can run it: ${fullName}`))
 
   const reasons = Map.groupBy(skipped, ({ meta }) => meta.skipped ?? 'no reason given')
   return {
@@ -64,7 +73,12 @@ function failuresIn({ success, testResults }: z.infer<typeof report>): readonly 
 }
 
 if (import.meta.main) {
-  const { lines, good } = summaryOf(process.argv.slice(2), { runsEverything: labUnavailable() === undefined })
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { 'with-optional': { type: 'boolean', default: false } },
+  })
+  const machine = { runsEverything: labUnavailable() === undefined, withOptional: values['with-optional'] }
+  const { lines, good } = summaryOf(positionals, machine)
   console.log(lines.join('\n'))
   process.exitCode = good ? 0 : 1
 }
