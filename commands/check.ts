@@ -48,7 +48,7 @@ ${exitList({ CHECK_FAILED: 'at least one check failed' })}`
     }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags, metadata } = await this.parse(Check)
     const { runHealthChecks, selectChecks } = await import('../src/health/check.ts')
     const { checkTable, explainCheck, checkFailure, findingsPage } = await import('../src/health/report.ts')

@@ -12,7 +12,7 @@ export default class Completion extends BaseCommand {
     shell: Args.string({ description: 'your shell', options: ['bash', 'zsh'], required: true }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args } = await this.parse(Completion)
     const { completionScript } = await import('../src/cli/completion.ts')
     const { healthChecks } = await import('../src/health/checks/index.ts')

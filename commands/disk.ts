@@ -34,7 +34,7 @@ ${runExits}`
     }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { argv, flags } = await this.parse(Disk)
     const { withWorld } = await import('../src/lock/with-world.ts')
     const { surveyDisks } = await import('../src/disk/survey-disks.ts')
@@ -51,9 +51,9 @@ ${runExits}`
   }
 
   async #show(
-    cluster: { readonly name: string },
+    cluster: { readonly name: string; readonly id: string },
     surveyed: import('../src/disk/survey-disks.ts').SurveyedDisks,
-  ): Promise<object> {
+  ) {
     const { reportDisks, missingDisks } = await import('../src/disk/report-disks.ts')
     const { disksText } = await import('../src/disk/disk-text.ts')
     const { diskHistory } = await import('../src/disk/growth.ts')

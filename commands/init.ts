@@ -54,7 +54,7 @@ If the control host is lost, --from restores the cluster file and the known host
     }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(Init)
     const { resolve } = await import('node:path')
     const { discover } = await import('../src/init/discover.ts')

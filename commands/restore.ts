@@ -67,7 +67,7 @@ ${runExits}`
     ...acceptFlags(),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags, metadata } = await this.parse(Restore)
     const { planRestore } = await import('../src/restore/plan-restore.ts')
     const { planAgain, readSavedPlan } = await import('../src/runs/saved-plan.ts')

@@ -26,7 +26,7 @@ export default class Status extends BaseCommand {
     html: Flags.string({ description: 'write the page to this file, for a browser', helpValue: 'FILE' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(Status)
     const { withWorld } = await import('../src/lock/with-world.ts')
     const { statusOfCluster } = await import('../src/health/status.ts')
@@ -38,7 +38,7 @@ export default class Status extends BaseCommand {
       return withWorld(flags, async world => {
         const last = await watchStatus(world, process.stdout, every)
         if (last) this.answer(statusPage(last, new Date()))
-        return { ...last }
+        return last && statusJson(last)
       })
     }
     return withWorld(flags, async world => {

@@ -30,7 +30,7 @@ export default class Support extends BaseCommand {
     out: Flags.string({ description: 'folder for the archive (default: the current one)', helpValue: 'DIR' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(Support)
     const { withWorld } = await import('../src/lock/with-world.ts')
     const { writeSupport } = await import('../src/support/write.ts')

@@ -37,7 +37,7 @@ ${runExits}`
     ...acceptFlags(['undocumented-path', 'single-master-outage']),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags, metadata } = await this.parse(Upgrade)
     const { withWorld } = await import('../src/lock/with-world.ts')
     const { planUpgrade } = await import('../src/upgrade/plan.ts')

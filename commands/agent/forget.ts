@@ -27,7 +27,7 @@ It is refused while the agent is registered, or its host still has that id on it
     ...acceptFlags(['agent-may-return']),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(AgentForget)
     const { planForget } = await import('../../src/agents/plan-forget.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')

@@ -41,7 +41,7 @@ ${runExits}`
     prune: Flags.string({ description: 'also delete apps of this group that no file has', helpValue: '/GROUP' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { argv, flags } = await this.parse(AppsApply)
     const { planApply } = await import('../../src/apps/apply.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')

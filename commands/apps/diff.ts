@@ -21,7 +21,7 @@ export default class AppsDiff extends BaseCommand {
     'exit-code': Flags.boolean({ description: 'exit with 3 if there are differences' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(AppsDiff)
     const { diffApps, appsDiffText, isSame } = await import('../../src/apps/diff.ts')
     const { appsFrom } = await import('../../src/apps/app-sources.ts')

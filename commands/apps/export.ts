@@ -15,7 +15,7 @@ export default class AppsExport extends BaseCommand {
     group: Flags.string({ description: 'write only the apps of this group', default: '/', helpValue: '/GROUP' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(AppsExport)
     const { exportApps } = await import('../../src/apps/export.ts')
     const { withWorld } = await import('../../src/lock/with-world.ts')

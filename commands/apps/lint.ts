@@ -47,7 +47,7 @@ ${exitList({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
     explain: Flags.string({ description: 'say why a rule matters', helpValue: 'RULE' }),
   }
 
-  async run(): Promise<object | undefined> {
+  async run() {
     const { argv, flags } = await this.parse(AppsLint)
     const { explainRule, lintFiles, lintLive, ruleBroken } = await import('../../src/apps/lint/command.ts')
     if (flags.explain !== undefined) {

@@ -13,7 +13,7 @@ ${runExits}`
   static override args = { id: textArgument({ description: 'id of the app', required: true }) }
   static override flags = planRunFlags
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(AppsRollback)
     const { planRollback } = await import('../../src/apps/rollback.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')

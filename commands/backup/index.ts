@@ -63,7 +63,7 @@ ${exitList({
     return { ...super.shown(), ...(this.#isQuiet ? { width: 80 } : {}) }
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
     const { because } = await import('../../src/base/errors.ts')

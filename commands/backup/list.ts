@@ -13,7 +13,7 @@ export default class BackupList extends BaseCommand {
     },
   ]
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(BackupList)
     const { loadConfig, openStore, signingFor } = await import('../../src/world/open-store.ts')
     const { backupTable } = await import('../../src/backup/report.ts')

@@ -6,7 +6,7 @@ export default class BackupNotify extends BaseCommand {
   static override description = exitList({ CHECK_FAILED: "at least one notification wasn't delivered" })
   static override examples = ['<%= config.bin %> backup notify']
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(BackupNotify)
     const { loadConfig } = await import('../../src/world/open-store.ts')
     const { notificationFailure, testNotifications } = await import('../../src/schedule/nightly/test-notifications.ts')

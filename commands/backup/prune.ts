@@ -27,7 +27,7 @@ ${exitList({ FAILED: 'pruning did not finish; run it again to continue' })}`
     }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(BackupPrune)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { planPrune, pruneTable } = await import('../../src/prune/plan.ts')

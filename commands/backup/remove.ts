@@ -17,7 +17,7 @@ export default class BackupRemove extends BaseCommand {
     reason: Flags.string({ description: 'why you delete it; recorded in the journal', required: true }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(BackupRemove)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { planRemove } = await import('../../src/prune/plan-remove.ts')

@@ -11,7 +11,7 @@ export default class BackupShow extends BaseCommand {
   ]
   static override args = { backup: textArgument({ description: 'name of the backup (default: the newest)' }) }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(BackupShow)
     const { loadConfig, openStore, signingFor } = await import('../../src/world/open-store.ts')
     const { backupText } = await import('../../src/backup/report.ts')

@@ -27,7 +27,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     confirm: runFlags.confirm,
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(BackupSign)
     const { wrongUsage } = await import('../../src/base/errors.ts')
     const { withWorld } = await import('../../src/lock/with-world.ts')

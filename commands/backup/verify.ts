@@ -60,7 +60,7 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
     'no-record': Flags.boolean({ description: "don't save the result in the store" }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(BackupVerify)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { verifyBackups } = await import('../../src/verify/verify-backups.ts')

@@ -27,7 +27,7 @@ ${runExits}`
     }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(FrameworksCleanup)
     const { wrongUsage } = await import('../../src/base/errors.ts')
     const { planCleanup } = await import('../../src/frameworks/plan-cleanup.ts')

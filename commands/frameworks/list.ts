@@ -14,7 +14,7 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
     },
   ]
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(FrameworksList)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { surveyFrameworks } = await import('../../src/frameworks/survey-frameworks.ts')

@@ -33,7 +33,7 @@ ${exitList({ CHECK_FAILED: "the log is damaged or incomplete; don't restore from
     })(),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(InspectReplicatedLog)
     const { inspectReplicatedLog } = await import('../../src/inspect/replicated-log.ts')
     const { text, json, ending } = await inspectReplicatedLog(args.log, flags.log, this.jsonEnabled())

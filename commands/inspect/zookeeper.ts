@@ -51,7 +51,7 @@ ${exitList({ CHECK_FAILED: "the data can't be verified, or transactions are miss
     }),
   }
 
-  async run(): Promise<object | undefined> {
+  async run() {
     const { args, flags } = await this.parse(InspectZookeeper)
     const { inspectZookeeper } = await import('../../src/inspect/zookeeper.ts')
     const { ending, json } = await inspectZookeeper(

@@ -16,7 +16,7 @@ ${runExits}`
   }
   static override flags = planRunFlags
 
-  async run(): Promise<object> {
+  async run() {
     const { argv, flags } = await this.parse(NodeActivate)
     const { planActivate } = await import('../../src/nodes/plan-drain.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')

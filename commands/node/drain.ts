@@ -33,7 +33,7 @@ ${runExits}`
     reason: Flags.string({ description: 'why; recorded in the plan and the journal' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { argv, flags } = await this.parse(NodeDrain)
     const { planDrain } = await import('../../src/nodes/plan-drain.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')

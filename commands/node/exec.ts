@@ -31,7 +31,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const separator = this.argv.indexOf('--')
     const command = separator === -1 ? [] : this.argv.slice(separator + 1)
     const { argv, flags } = await this.parse(NodeExec, separator === -1 ? this.argv : this.argv.slice(0, separator))

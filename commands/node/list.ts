@@ -15,7 +15,7 @@ ${exitList({ CHECK_FAILED: 'the agents are missing, because no Mesos master lead
     },
   ]
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(NodeList)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { listMasters } = await import('../../src/nodes/list-masters.ts')

@@ -30,7 +30,7 @@ export default class NodeLogs extends BaseCommand {
     follow: Flags.boolean({ description: 'keep printing new entries until you press Ctrl-C' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { argv, flags } = await this.parse(NodeLogs)
     const { setTimeout: wait } = await import('node:timers/promises')
     const { wrongUsage } = await import('../../src/base/errors.ts')
@@ -44,7 +44,7 @@ export default class NodeLogs extends BaseCommand {
     const since = durationOf('since', flags.since)
     return withWorld(flags, async world => {
       const nodes = await chooseNodes(world, { ...flags, names: argv.map(String) })
-      const entries: object[] = []
+      const entries: import('../../src/nodes/journal.ts').JournalEntry[] = []
       let found = 0
       const journals = mergedJournals(
         world,

@@ -34,7 +34,7 @@ ${runExits}`
     }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { argv, flags } = await this.parse(NodeRestart)
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { planRestart } = await import('../../src/nodes/plan-restart.ts')

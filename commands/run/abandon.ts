@@ -23,7 +23,7 @@ export default class RunAbandon extends BaseCommand {
     reason: Flags.string({ description: 'why you end it; recorded in the journal', required: true }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunAbandon)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { abandonRun } = await import('../../src/runs/resume.ts')
@@ -37,7 +37,7 @@ export default class RunAbandon extends BaseCommand {
       const run = lostRun(args.run)
       await releaseLostRun(world, run)
       this.answer(`The lock of run ${run} is released. Check the cluster:  dcosctl check`)
-      return { run, status: 'released', reason: flags.reason }
+      return { run, status: 'released' as const, reason: flags.reason }
     })
   }
 }

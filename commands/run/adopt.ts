@@ -20,7 +20,7 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
   static override args = { run: textArgument({ description: 'name of the run', required: true }) }
   static override flags = runFlags
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunAdopt)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { knownRun } = await import('../../src/runs/find-run.ts')

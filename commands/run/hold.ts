@@ -16,7 +16,7 @@ export default class RunHold extends BaseCommand {
     reason: Flags.string({ description: 'why; recorded in the journal', required: true }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunHold)
     const { runOf } = await import('../../src/runs/find-run.ts')
     const { recordDecision } = await import('../../src/runs/record-decision.ts')

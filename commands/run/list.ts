@@ -6,7 +6,7 @@ export default class RunList extends BaseCommand {
   static override summary = 'List the runs that were started on this host, and the run that holds the lock.'
   static override examples = ['<%= config.bin %> run list']
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(RunList)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { lockNotListed } = await import('../../src/runs/unlisted-lock.ts')

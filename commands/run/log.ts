@@ -8,7 +8,7 @@ export default class RunLog extends BaseCommand {
   static override examples = ['<%= config.bin %> run log', '<%= config.bin %> run log 2026-11-20T020000Z-7f3a --json']
   static override args = { run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }) }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunLog)
     const { runOf } = await import('../../src/runs/find-run.ts')
     const { readJournal } = await import('../../src/engine/journal-file.ts')

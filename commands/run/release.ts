@@ -11,7 +11,7 @@ export default class RunRelease extends BaseCommand {
     run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunRelease)
     const { runOf } = await import('../../src/runs/find-run.ts')
     const { recordDecision } = await import('../../src/runs/record-decision.ts')

@@ -14,7 +14,7 @@ export default class RunReport extends BaseCommand {
     html: Flags.string({ description: 'write the report to this file', helpValue: 'FILE', required: true }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunReport)
     const { loadConfig } = await import('../../src/world/open-store.ts')
     const { runToReport, runHtml } = await import('../../src/runs/html-report.ts')

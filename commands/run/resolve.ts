@@ -24,7 +24,7 @@ export default class RunResolve extends BaseCommand {
     reason: Flags.string({ description: 'how you know; recorded in the journal', required: true }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunResolve)
     const { runOf } = await import('../../src/runs/find-run.ts')
     const { recordDecision, resolveStep } = await import('../../src/runs/record-decision.ts')

@@ -27,7 +27,7 @@ export default class RunResume extends BaseCommand {
     reason: Flags.string({ description: 'why you override it; recorded in the journal', dependsOn: ['override'] }),
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunResume)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { knownRun } = await import('../../src/runs/find-run.ts')

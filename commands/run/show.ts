@@ -8,7 +8,7 @@ export default class RunShow extends BaseCommand {
   static override examples = ['<%= config.bin %> run show', '<%= config.bin %> run show 2026-11-20T020000Z-7f3a --json']
   static override args = { run: textArgument({ description: 'name of the run (default: the latest unfinished one)' }) }
 
-  async run(): Promise<object> {
+  async run() {
     const { args, flags } = await this.parse(RunShow)
     const { runOf } = await import('../../src/runs/find-run.ts')
     const { runJson, runText } = await import('../../src/runs/report.ts')

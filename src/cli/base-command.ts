@@ -6,9 +6,9 @@ import { hasColours } from './colours.ts'
 import { type Display, errorJson, errorText, exitCodeOf } from './failure.ts'
 
 /** What to say about something that may have failed. */
-export interface Report {
+export interface Report<Json> {
   readonly text: string
-  readonly json: object
+  readonly json: Json
   readonly ending: DcosctlError | undefined
 }
 
@@ -67,7 +67,7 @@ export abstract class BaseCommand extends Command {
   }
 
   /** Returns the answer if the run finished; otherwise shows the error and sets the exit code. */
-  report({ text, json, ending }: Report): object {
+  report<Json extends object>({ text, json, ending }: Report<Json>): Json {
     if (!ending) this.answer(text)
     else this.showFailure(ending)
     return ending ? { ...json, ...errorJson(ending) } : json

@@ -35,7 +35,7 @@ function describe(error: Error): Described {
 
 export const exitCodeOf = (error: Error): number => describe(error).exit
 
-export function errorJson(error: Error): object {
+export function errorJson(error: Error) {
   const { code, exit, what, state, next } = describe(error)
   return { error: { code, was: codeBefore(code), exit, what, ...(state === undefined ? {} : { state }), next } }
 }

@@ -111,8 +111,7 @@ async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise
   const changes = resourceChanges(sides, flags)
   const summary = new ZnodeSummary({ path: flags.path, stat: flags.stat, keep: 0 })
   async function* lines() {
-    const [before, after] = sides.map(sideJson)
-    yield JSON.stringify({ before, after, notCompared: notCompared(sides[0].resources, sides[1].resources) })
+    yield JSON.stringify(sidesJson(sides))
     for (const change of changes) yield JSON.stringify(change)
     for await (const difference of znodeDifferences(sides, flags.path))
       if (summary.add(difference)) yield JSON.stringify(znodeJson(difference))
@@ -121,12 +120,21 @@ async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise
   return changes.length + summary.groups.length > 0
 }
 
-const sideJson = ({ name, zookeeper }: OpenedSnapshot): object => ({
+/** A line of `backup diff --json`. */
+export type DiffLine = ReturnType<typeof sidesJson | typeof znodeJson> | ResourceChange
+
+const sidesJson = ([before, after]: Sides) => ({
+  before: sideJson(before),
+  after: sideJson(after),
+  notCompared: notCompared(before.resources, after.resources),
+})
+
+const sideJson = ({ name, zookeeper }: OpenedSnapshot) => ({
   name,
   zookeeper: zookeeper ? { zxid: hex(zookeeper.zxid), znodes: zookeeper.znodes } : null,
 })
 
-function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference): object {
+function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) {
   const short = (znode: ZnodeDifference['before']) => {
     if (!znode) return undefined
     const { bytes, version, mzxid, mtime } = znode

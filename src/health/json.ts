@@ -3,22 +3,26 @@
 import type { CheckResult } from './check.ts'
 import { type Answer, type ClusterStatus, knownNow } from './cluster-status.ts'
 
-export const checkJson = (
-  cluster: ClusterStatus['cluster'],
-  healthy: boolean,
-  checks: readonly CheckResult[],
-): object => ({ cluster, healthy, well: healthy, checks: checks.map(check => ({ ...check, well: check.healthy })) })
+export const checkJson = (cluster: ClusterStatus['cluster'], healthy: boolean, checks: readonly CheckResult[]) => ({
+  cluster,
+  healthy,
+  well: healthy,
+  checks: checks.map(check => ({ ...check, well: check.healthy })),
+})
 
-export function statusJson(status: ClusterStatus): object {
+export function statusJson(status: ClusterStatus) {
   const { masters, apps, lock, backup } = status
   const newest = knownNow(backup)?.newest
+  const ofNewest = { backup: newest?.backup, finished: newest?.finished }
   return {
     ...status,
     masters: masters.map(master => ({ ...master, mesos: withWord(master.mesos) })),
     apps: 'value' in apps ? { value: { ...apps.value, notWell: apps.value.unhealthy } } : apps,
     claim: lock,
     backup:
-      'value' in backup ? { value: { ...backup.value, backup: newest?.backup, finished: newest?.finished } } : backup,
+      'value' in backup
+        ? { value: { ...backup.value, ...ofNewest, passedOverCount: backup.value.passedOver.length } }
+        : backup,
   }
 }
 
@@ -27,5 +31,5 @@ const was: Readonly<Record<string, string>> = {
   'standby, not recovered': 'standby, registrar log not recovered',
 }
 
-const withWord = (answer: Answer<string>): object =>
+const withWord = (answer: Answer<string>) =>
   'value' in answer ? { ...answer, was: was[answer.value] ?? answer.value } : answer

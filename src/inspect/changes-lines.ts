@@ -24,14 +24,14 @@ export async function* changeLines(steps: AsyncIterable<LogStep>, wanted: Change
         ? JSON.stringify({ missing: step.note })
         : `-- transactions are missing here: ${noteText(step.note)}`
     } else if (key === undefined || step.change.path === key) {
-      yield wanted.json ? asJson(step.change) : asText(step.change)
+      yield wanted.json ? JSON.stringify(changeJson(step.change)) : asText(step.change)
     }
   }
 }
 
-function asJson({ zxid, time, session, path, ...rest }: LoggedChange): string {
+export function changeJson({ zxid, time, session, path, ...rest }: LoggedChange) {
   const named = path === undefined ? {} : { path: renderPath(path) }
-  return JSON.stringify({ zxid: hex(zxid), time, session: hex(session), ...rest, ...named })
+  return { zxid: hex(zxid), time, session: hex(session), ...rest, ...named }
 }
 
 function asText({ zxid, time, session, op, path, version, bytes, ephemeral, sessionEnded }: LoggedChange): string {

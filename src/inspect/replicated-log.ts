@@ -8,7 +8,7 @@ import { logPage, sayDamage } from './replicated-log-text.ts'
 interface Inspected {
   readonly text: string
   /** Describes the chosen log, or else the first one. */
-  readonly json: object
+  readonly json: Partial<Extract<LogVerdict, { sound: true }>['description']>
   /** Why the exit code is not 0. */
   readonly ending: DcosctlError | undefined
 }

@@ -35,7 +35,7 @@ interface Answered {
   /** Why the exit code is not 0. What could be read is printed all the same. */
   readonly ending: DcosctlError | undefined
   /** Only for `--stats --json`; all other output goes to `out`. */
-  readonly json?: object
+  readonly json?: ReturnType<typeof headJson> & Partial<Awaited<ReturnType<typeof statsOf>>>
 }
 
 /** @throws DcosctlError USAGE; CHECK_FAILED if `--log` can't read an archive */
@@ -119,7 +119,7 @@ function requireAbsolutePath(path: string | undefined): void {
   throw wrongUsage(`--path ${path}: a path starts with /.`)
 }
 
-const headJson = (inspection: Inspection): object =>
+const headJson = (inspection: Inspection) =>
   inspection.claim === 'none'
     ? { zxid: null, claim: inspection.claim, reason: inspection.reason, notes: inspection.notes }
     : { zxid: hex(inspection.zxid), claim: inspection.claim, notes: inspection.notes }

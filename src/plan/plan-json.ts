@@ -11,7 +11,9 @@ const kinds: { readonly [L in PlanLock]: 'changing' | 'reading' } = {
   none: 'reading',
 }
 
-export const planJson = <P extends Plan | DcosPlan>(plan: P): P & { readonly kind: 'changing' | 'reading' } => ({
+export type PlanJson<P = DcosPlan> = P & { readonly kind: 'changing' | 'reading' }
+
+export const planJson = <P extends Plan | DcosPlan>(plan: P): PlanJson<P> => ({
   ...plan,
   kind: kinds[plan.lock],
 })

@@ -2,14 +2,14 @@
 import type { BaseCommand } from '../cli/base-command.ts'
 import { withWorld } from '../lock/with-world.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { planJson } from '../plan/plan-json.ts'
+import { type PlanJson, planJson } from '../plan/plan-json.ts'
 import { planText } from '../plan/text.ts'
 import type { ConfigFlag } from '../world/open-store.ts'
 import type { World } from '../world/world.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunFlags } from './drive.ts'
 import { repairIfAgreed } from './repair-if-agreed.ts'
-import { reportRun } from './report.ts'
+import { type RunEnding, reportRun } from './report.ts'
 import { savePlan } from './saved-plan.ts'
 import { startRun } from './start.ts'
 
@@ -25,7 +25,8 @@ export const planAndRun = (
   command: BaseCommand,
   flags: PlanRunFlags & ConfigFlag,
   makePlan: (world: World) => Promise<DcosPlan>,
-): Promise<object> => withWorld(flags, async world => showOrRun(command, world, await makePlan(world), flags))
+): Promise<PlanJson | RunEnding> =>
+  withWorld(flags, async world => showOrRun(command, world, await makePlan(world), flags))
 
 /** `before`: called between your answer and the start. */
 export async function showOrRun(
@@ -34,7 +35,7 @@ export async function showOrRun(
   plan: DcosPlan,
   flags: PlanRunFlags,
   before?: () => Promise<void>,
-): Promise<object> {
+): Promise<PlanJson | RunEnding> {
   if (flags.plan) {
     command.answer(planText(plan))
     if (flags.out) await savePlan(flags.out, plan)

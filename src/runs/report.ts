@@ -5,6 +5,7 @@ import { table } from '../cli/table.ts'
 import { whoami } from '../cli/whoami.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { sayDuration } from '../config/duration.ts'
+import type { Stop } from '../engine/events.ts'
 import type { ListedRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
 import { processAlive } from '../lock/process-alive.ts'
@@ -71,14 +72,20 @@ export function sayMissing({ run, outcome, state }: RunResult): string {
   return [`Backup ${run} is incomplete.`, ...notes].flatMap(line => wrap(line, textColumns)).join('\n')
 }
 
+export interface RunEnding {
+  readonly run: string
+  readonly status: RunResult['outcome']['run']
+  readonly stop?: Stop
+}
+
 /** The answer for a run that has ended, and an error if it has not finished. */
-export function reportRun(left: RunResult): Report {
-  const { run, outcome, state } = left
-  if (left.onlyReleased) {
+export function reportRun(result: RunResult): Report<RunEnding> {
+  const { run, outcome, state } = result
+  if (result.onlyReleased) {
     const text = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
     return { text: wrap(text, textColumns).join('\n'), json: { run, status: outcome.run }, ending: undefined }
   }
-  const ending = runError(left)
+  const ending = runError(result)
   const data = sayDataInPlace(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
@@ -98,7 +105,7 @@ const ended: { readonly [R in RunResult['outcome']['run']]: string } = {
   paused: 'paused',
 }
 
-export function runJson({ run, state, startedAt, lastAt }: KnownRun): object {
+export function runJson({ run, state, startedAt, lastAt }: KnownRun) {
   return {
     run,
     startedAt,

@@ -17,7 +17,7 @@ import type { VerifiedLevel } from '../store/verified.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { oldestVerifiedFirst } from './verify-all.ts'
 import { type VerifiedOne, type VerifyRequest, verifyOne } from './verify-one.ts'
-import { verificationError, verificationJson, verificationText } from './verify-text.ts'
+import { type Restores, verificationError, verificationJson, verificationText } from './verify-text.ts'
 
 export interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
   readonly level: 'stored' | 'decoded'
@@ -28,13 +28,14 @@ export interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
   readonly within?: string | undefined
 }
 
-interface Restores {
-  readonly restores: ReturnType<typeof everyRestorable>
-}
+type OneJson = ReturnType<typeof verificationJson>
 
 interface Answer {
   readonly text: string
-  readonly json: object
+  readonly json: { readonly store: string } & (
+    | OneJson
+    | { readonly backups: readonly OneJson[]; readonly left: number }
+  )
   readonly ending: DcosctlError | undefined
 }
 

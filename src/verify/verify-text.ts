@@ -1,5 +1,6 @@
 // Describes the result of a verification.
 
+import type { everyRestorable } from '../backup/restorable.ts'
 import { DcosctlError } from '../base/errors.ts'
 import { table } from '../cli/table.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
@@ -83,7 +84,11 @@ function trustError(where: string, all: readonly VerifiedOne[]): DcosctlError | 
   })
 }
 
-export function verificationJson({ manifest: _, zookeeper, drilled, ...one }: VerifiedOne): object {
+export interface Restores {
+  readonly restores: ReturnType<typeof everyRestorable>
+}
+
+export function verificationJson({ manifest: _, zookeeper, drilled, ...one }: VerifiedOne & Restores) {
   return {
     ...one,
     well: one.findings.length === 0 && one.signed?.by === 'trusted',

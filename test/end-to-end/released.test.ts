@@ -1,6 +1,6 @@
 // @module-tag soak
 // A released dcosctl begins, and is killed; today's is installed over it and finishes. Its saved plans run, and its commands are asked again.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
@@ -10,9 +10,10 @@ import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { repository } from '../lab/paths.ts'
 import { unless } from '../needs.ts'
 import { type ControlHost, clusterFile, controlHost } from '../released/control-host.ts'
-import { museum, printed, releases } from '../released/museum.ts'
+import { isException } from '../released/exceptions.ts'
+import { printed, type Recorded, recordedOf, releases } from '../released/museum.ts'
 import { releasedDcosctl, releaseUnavailable } from '../released/released-dcosctl.ts'
-import { lost } from '../released/shapes.ts'
+import { lost, otherValues } from '../released/shapes.ts'
 
 const everyNight = '0 2 * * *'
 
@@ -73,6 +74,8 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
     host.install(repository)
 
+    const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
+    expect(await askAgain(besideRun)).toEqual({})
     // As in 0.1.0, for scripts that wait until all nodes run one version.
     expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
     expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
@@ -122,22 +125,26 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
   }, 1_200_000)
 
+  /** What today's version prints otherwise, by the name of the recording. */
+  async function askAgain(recorded: readonly Recorded[]): Promise<Record<string, readonly string[]>> {
+    const taken = backup()
+    const gone: Record<string, readonly string[]> = {}
+    for (const { name, exit, words, answer } of recorded) {
+      const now = await host.dcosctl([...typed(words, taken), '--json'])
+      const fields = [...lost(answer, printed(now.stdout)), ...otherValues(answer, printed(now.stdout))].filter(
+        field => !isException(release, `${name} ${field}`),
+      )
+      if (fields.length > 0 || now.exit !== exit) gone[name] = [`exit ${now.exit}, was ${exit}`, ...fields]
+    }
+    return gone
+  }
+
   test('its commands print what they did', async () => {
     host.install(repository)
     await host.dcosctl(['backup'])
-    const taken = backup()
-    const folder = join(museum, release, 'json')
-    const recorded = readFileSync(join(folder, 'COMMANDS'), 'utf8').trim().split('\n')
-    const gone: Record<string, readonly string[]> = {}
-    for (const line of recorded) {
-      const [, exit, words = '', name = ''] = /^(\d+) dcosctl (.*) --json {2}# (.*)$/.exec(line) ?? []
-      // Those about files of that day are asked without a lab (test/released).
-      if (/^(inspect|backup-diff|run-(show|log))/.test(name)) continue
-      const now = await host.dcosctl([...typed(words, taken), '--json'])
-      const before = printed(readFileSync(join(folder, `${name}.json`), 'utf8'))
-      const fields = lost(before, printed(now.stdout))
-      if (fields.length > 0 || String(now.exit) !== exit) gone[name] = [`exit ${now.exit}, was ${exit}`, ...fields]
-    }
-    expect(gone).toEqual({})
+    // Those about files of that day are asked without a lab (test/released).
+    const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
+
+    expect(await askAgain(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))).toEqual({})
   }, 900_000)
 })

@@ -23,6 +23,22 @@ export function printed(text: string) {
     : JSON.parse(text || 'null')
 }
 
+export interface Recorded {
+  readonly name: string
+  readonly exit: number
+  /** What was typed between `dcosctl` and `--json`. */
+  readonly words: string
+  readonly answer: unknown
+}
+
+/** What that release printed: on a healthy cluster, or beside a paused upgrade. */
+export function recordedOf(release: string, folder: 'json' | 'json-paused'): readonly Recorded[] {
+  const read = (name: string): string => readFileSync(join(museum, release, folder, name), 'utf8')
+  return [...read('COMMANDS').matchAll(/^(\d+) dcosctl (.*) --json {2}# (.*)$/gm)].map(
+    ([, exit, words = '', name = '']) => ({ name, exit: Number(exit), words, answer: printed(read(`${name}.json`)) }),
+  )
+}
+
 /** The control host of that release as it was left, in a folder of its own. No master of its cluster is there. */
 export function hostOf(release: string) {
   const folder = scratch()

@@ -4,21 +4,14 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config } from '@oclif/core'
 import { describe, expect, test } from 'vitest'
+import { clusterFilePlaces, loadClusterFile } from '../../src/config/load.ts'
 import { decodeJournal } from '../../src/engine/journal.ts'
-import { hostOf, json, museum, printed, releases, root } from './museum.ts'
-import { lost } from './shapes.ts'
+import { exceptions, isException } from './exceptions.ts'
+import { hostOf, json, museum, recordedOf, releases, root } from './museum.ts'
+import { lost, otherValues } from './shapes.ts'
 
 /** The number of each release in the museum, as the changelog has it. */
 const versions: Readonly<Record<string, string>> = { '1bc8f62': '0.1.0', f30737d7: '0.2.0', b3218cff: '0.3.0' }
-
-/**
- * Releases whose backups have no signature. Whoever can write to the store could have replaced them, so they are refused
- * until their owner has signed them, with one command.
- */
-const withoutSignatures: readonly string[] = ['1bc8f62']
-
-/** Breaks that correct a wrong result, with the reason. It only ever gets longer in a release that says so in its changelog. */
-const corrected: Readonly<Record<string, string>> = {}
 
 const foldersIn = (path: string): readonly string[] => readdirSync(path).filter(name => /^\d{4}-/.test(name))
 
@@ -27,6 +20,14 @@ test('this version is not released yet, or the museum has what it stored', () =>
   const unreleased = /^## (\S+) - unreleased$/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1]
 
   expect([unreleased, ...releases.map(release => versions[release])]).toContain(version)
+})
+
+test('the changelog names every exception', () => {
+  const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8')
+  const lines = changelog.match(/^- An exception: .*(\n {2}.*)*/gm) ?? []
+
+  expect(exceptions.filter(({ word }) => !lines.some(line => line.includes(word)))).toEqual([])
+  expect(lines).toHaveLength(exceptions.length)
 })
 
 describe.each(releases)('%s', release => {
@@ -87,7 +88,7 @@ describe.each(releases)('%s', release => {
   /** As its operator has it: what had no signature was signed. */
   async function signedHost() {
     const host = hostOf(release)
-    if (withoutSignatures.includes(release)) {
+    if (isException(release, 'unsigned backups')) {
       expect((await host.dcosctl('backup', 'verify', '--all', '--no-record')).exit).toBe(3)
       const signed = await host.dcosctl('backup', 'sign', '--all', '--reason', 'taken with 0.1', '--confirm', 'lab')
       expect(signed.exit).toBe(0)
@@ -98,6 +99,17 @@ describe.each(releases)('%s', release => {
   test('its backups are as good as they were: verify exits as it did', async () => {
     const { dcosctl } = await signedHost()
     expect((await dcosctl('backup', 'verify', '--all', '--no-record')).exit).toBe(0)
+  })
+
+  test('its cluster files are read', async () => {
+    const { home } = hostOf(release)
+    const names = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith('.yaml'))
+
+    expect(names.length).toBeGreaterThan(3)
+    for (const name of names) {
+      const { file } = await loadClusterFile(clusterFilePlaces(join(home, name), {}, home))
+      expect(file.masters, name).not.toEqual([])
+    }
   })
 
   test('its runs are shown as they were left', async () => {
@@ -111,18 +123,11 @@ describe.each(releases)('%s', release => {
 
   /** Those that need no cluster; test/end-to-end asks all of them in the lab. */
   const offline = /^(backup-(list|show|verify|diff|diff-stat)|run-(list|show|log)|inspect-.*|error-(usage|no-backup))$/
-  const lines = readFileSync(kept('json', 'COMMANDS'), 'utf8').trim().split('\n')
-  const recorded = lines.flatMap(line => {
-    const [, exit = '', words = '', name = ''] = /^(\d+) dcosctl (.*) --json {2}# (.*)$/.exec(line) ?? []
-    return offline.test(name) ? [{ name, exit: Number(exit), words: words.split(' ') }] : []
-  })
-
-  for (const { name, exit, words } of recorded)
+  for (const { name, exit, words, answer } of recordedOf(release, 'json').filter(each => offline.test(each.name)))
     test(`\`${name} --json\` prints what it did, and exits with ${exit}`, async () => {
       const { dcosctl } = await (name === 'backup-verify' ? signedHost() : hostOf(release))
-      const now = await dcosctl(...words)
-      const text = readFileSync(kept('json', `${name}.json`), 'utf8')
-      const fields = lost(printed(text), now.answer).filter(field => !(`${name} ${field}` in corrected))
+      const now = await dcosctl(...words.split(' '))
+      const fields = [...lost(answer, now.answer), ...otherValues(answer, now.answer)]
       expect({ exit: now.exit, fields }).toEqual({ exit, fields: [] })
     })
 })

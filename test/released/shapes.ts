@@ -12,6 +12,22 @@ function shapeOf(value: unknown, path = '', shape = new Map<string, Set<string>>
   return shape
 }
 
+/** Programs decide by these, so their values count, too. */
+const decisive = /^(code|exit|status|is|lock|kind|well|healthy)$/
+
+/** Decisive values that are others now. The value of 0.1.0 may stand beside today's as `was`. Lists are left out. */
+export function otherValues(released: unknown, now: unknown, path = ''): readonly string[] {
+  if (!hasFields(released) || !hasFields(now)) return []
+  return Object.entries(released).flatMap(([key, before]) => {
+    if (typeof before === 'object' && before !== null) return otherValues(before, now[key], `${path}.${key}`)
+    const isKept = before === now[key] || (key === 'code' && before === now.was)
+    return decisive.test(key) && !isKept ? [`${path}.${key} was ${before}, is ${now[key]}`] : []
+  })
+}
+
+const hasFields = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
 /** Fields that a released version printed and that are gone, or of another type, although what holds them is there. */
 export function lost(released: unknown, now: unknown): readonly string[] {
   const [before, after] = [shapeOf(released), shapeOf(now)]

@@ -51,7 +51,7 @@ Without flags, the settings under \`schedule\` in the cluster file apply. Files 
     confirm: runFlags.confirm,
   }
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(BackupSchedule)
     const { clusterFilePlaces, loadClusterFile } = await import('../../../src/config/load.ts')
     const { accountOf } = await import('../../../src/schedule/account.ts')

@@ -9,7 +9,7 @@ export default class BackupScheduleRemove extends BaseCommand {
   static override examples = ['<%= config.bin %> backup schedule remove']
   static override flags = { confirm: runFlags.confirm }
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(BackupScheduleRemove)
     const { loadConfig } = await import('../../../src/world/open-store.ts')
     const { removeSchedule } = await import('../../../src/schedule/remove.ts')

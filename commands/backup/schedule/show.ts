@@ -15,7 +15,7 @@ ${exitList({ CHECK_FAILED: "nothing is scheduled, or you can't rely on the sched
     },
   ]
 
-  async run(): Promise<object> {
+  async run() {
     const { flags } = await this.parse(BackupScheduleShow)
     const { loadConfig } = await import('../../../src/world/open-store.ts')
     const { scheduleFailure, scheduleReport, scheduleText } = await import('../../../src/schedule/show.ts')

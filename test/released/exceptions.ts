@@ -1,0 +1,51 @@
+// Where a program that was written against a release has to change, and why. The changelog names each.
+
+interface Exception {
+  readonly releases: readonly string[]
+  /** The command, and the place in its JSON. */
+  readonly what: string
+  /** Finds its line in the changelog. */
+  readonly word: string
+  readonly reason: string
+}
+
+export const exceptions: readonly Exception[] = [
+  {
+    releases: ['1bc8f62'],
+    what: 'unsigned backups',
+    word: 'signed',
+    reason:
+      'Its backups have no signature, so whoever can write to the store could have replaced them. They fail until `backup sign --all`.',
+  },
+  {
+    releases: ['1bc8f62'],
+    what: 'error .error.code',
+    word: 'UNWELL',
+    reason:
+      'One field was released with two sets of values. The later ones stay; the first stand beside them as `was`.',
+  },
+  {
+    releases: ['1bc8f62'],
+    what: 'status .masters[].mesos.value',
+    word: '`leading`',
+    reason: 'Released as `leading` and as `leader`. The later one stays; the first stands beside it as `was`.',
+  },
+  {
+    releases: ['f30737d7'],
+    what: 'status .backup.value.passedOver',
+    word: 'passedOverCount',
+    reason: 'Released as a number and as a list. The list stays; the number is `passedOverCount`.',
+  },
+  {
+    releases: ['1bc8f62'],
+    what: 'status .backup.value: null',
+    word: '`.backup.value`',
+    reason: 'Without a backup it was released as null and as an object. The object stays, and has no `backup` then.',
+  },
+]
+
+/** `found` begins with the command and the place. */
+export const isException = (release: string, found: string): boolean =>
+  exceptions.some(
+    ({ releases, what }) => releases.includes(release) && `${found.replace(/:.*/, '')} `.startsWith(`${what} `),
+  )

@@ -1,0 +1,16 @@
+// JSON for programs that no command returns: it is printed line by line, sent, or written to a file.
+import type { errorJson } from '../../../src/cli/failure.ts'
+import type { DiffLine } from '../../../src/diff/diff-backups.ts'
+import type { TimedEvent } from '../../../src/engine/events.ts'
+import type { changeJson } from '../../../src/inspect/changes-lines.ts'
+import type { messageOf, testMessage } from '../../../src/notify/message.ts'
+import type { LastBackup } from '../../../src/schedule/nightly/record.ts'
+
+export interface OtherOutputs {
+  readonly error: ReturnType<typeof errorJson>
+  readonly 'backup diff': DiffLine
+  readonly 'inspect zookeeper --log': ReturnType<typeof changeJson>
+  readonly '--progress json': TimedEvent
+  readonly webhook: ReturnType<typeof messageOf | typeof testMessage>
+  readonly 'last-backup.json': LastBackup
+}

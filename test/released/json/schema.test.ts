@@ -1,0 +1,65 @@
+// @module-tag slow
+// JSON for programs only grows: the code keeps to the schema, and the schema has all that releases printed.
+import { describe, expect, test } from 'vitest'
+import { codeBefore, exitCodes } from '../../../src/base/errors.ts'
+import { isException } from '../exceptions.ts'
+import { type Recorded, recordedOf, releases, root } from '../museum.ts'
+import { missingIn, readSchema, unknownTo } from './schema.ts'
+import { schemaOfCode } from './schema-of-code.ts'
+
+const schema = readSchema()
+
+test('every command answers with the fields of the schema', () => {
+  const now = schemaOfCode(root)
+
+  expect(missingIn(now, schema), 'Programs read these. Print them beside their new names.').toEqual([])
+  expect(missingIn(schema, now), 'These are new. Add them:  npm run json-schema').toEqual([])
+}, 180_000)
+
+test('another name, type or word is noticed', () => {
+  const before = { check: { '.': ['object'], '.well': ['boolean'], '.count': ['number'], '.is': ['"up"'] } }
+  const after = { check: { '.': ['object'], '.healthy': ['boolean'], '.count': ['array'], '.is': ['"on"'] } }
+
+  expect(missingIn(after, before)).toEqual(['check .well: boolean', 'check .count: number', 'check .is: "up"'])
+  expect(unknownTo(after, 'check', { well: true, count: 1, is: 'up' })).toHaveLength(3)
+})
+
+function answerName({ name, words }: Recorded): string {
+  if (name.startsWith('error-')) return 'error'
+  if (name === 'inspect-zookeeper-log') return 'inspect zookeeper --log'
+  return Object.keys(schema).findLast(command => `${words} `.startsWith(`${command} `)) ?? words
+}
+
+describe.each(releases)('%s', release => {
+  // Znodes are printed as text, for speed. ../released.test.ts asks for them again.
+  const recorded = [...recordedOf(release, 'json'), ...recordedOf(release, 'json-paused')].filter(
+    ({ name }) => name !== 'inspect-zookeeper-path',
+  )
+
+  test('the schema has every field and every fixed word that it printed', () => {
+    const unknown = recorded.flatMap(each =>
+      [each.answer ?? []].flat().flatMap(one => unknownTo(schema, answerName(each), one)),
+    )
+
+    expect(recorded.length).toBeGreaterThan(25)
+    expect([...new Set(unknown)].filter(found => !isException(release, found))).toEqual([])
+  })
+})
+
+test.each([
+  [1, 'BUG', 'BUG'],
+  [2, 'USAGE', 'USAGE'],
+  [3, 'CHECK_FAILED', 'UNWELL'],
+  [4, 'FAILED', 'NO_RESULT'],
+  [5, 'SKIPPED', 'SKIPPED'],
+  [10, 'REFUSED', 'REFUSED'],
+  [11, 'LOCKED', 'CLAIMED'],
+  [20, 'PAUSED_GATE', 'PAUSED_GATE'],
+  [21, 'PAUSED_STEP', 'PAUSED_STEP'],
+  [22, 'PAUSED_DOUBT', 'PAUSED_DOUBT'],
+  [23, 'PAUSED_BUDGET', 'PAUSED_BUDGET'],
+  [24, 'PAUSED_LOCK', 'PAUSED_CLAIM'],
+  [130, 'INTERRUPTED', 'INTERRUPTED'],
+] as const)('exit %i is %s, and was %s in 0.1.0', (exit, code, was) => {
+  expect([exitCodes[code].exit, codeBefore(code)]).toEqual([exit, was])
+})

@@ -1,0 +1,1967 @@
+# All JSON for programs. `npm run json-schema` adds to it; nothing that was released is ever removed.
+--progress json:
+  .: <event brought-back> | <event gate-asked> | <event gate-passed> | <event gate-unwell> | <event held> | <event
+    lane-finished> | <event lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event
+    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
+    run-resumed> | <event run-started> | <event said> | <event soaked> | <event step-failed> | <event step-finished> |
+    <event step-started> | <event stopping> | <event waiting>
+<action activate-agent>:
+  .: object
+  .do: '"activate-agent"'
+  .id: string
+  .node: string
+<action copy-stopped>:
+  .: object
+  .do: '"copy-stopped"'
+  .node: string
+  .service: '"mesos-master" | "zookeeper"'
+<action deactivate-agent>:
+  .: object
+  .do: '"deactivate-agent"'
+  .id: string
+  .node: string
+<action delete-service-znodes>:
+  .: object
+  .do: '"delete-service-znodes"'
+  .framework: string
+  .path: string
+  .upTo: string
+<action destroy-volumes>:
+  .: object
+  .agent: string
+  .do: '"destroy-volumes"'
+  .framework: string
+  .roles: array
+  .roles[]: string
+  .volumes: array
+  .volumes[]: object
+  .volumes[].id: string
+  .volumes[].mib: number
+<action discard-uploads>:
+  .: object
+  .do: '"discard-uploads"'
+  .keys: array
+  .keys[]: string
+  .olderThan: number
+  .store: string
+<action drain-agent>:
+  .: object
+  .do: '"drain-agent"'
+  .grace: null | number
+  .id: string
+  .node: string
+<action free-disk>:
+  .: object
+  .do: '"free-disk"'
+  .kind: '"containers" | "images" | "journal" | "packages" | "sandboxes" | "zookeeper"'
+  .limits: object
+  .limits.containers: number
+  .limits.journal: number
+  .limits.packages: number
+  .limits.snapshots: number
+  .nodes: array
+  .nodes[]: object
+  .nodes[].address: string
+  .nodes[].items: array
+  .nodes[].items[]: object
+  .nodes[].items[].bytes: number
+  .nodes[].items[].identity: string
+  .nodes[].items[].name: string
+  .nodes[].items[].says: string
+  .nodes[].node: string
+<action lay-empty-zookeeper>:
+  .: object
+  .do: '"lay-empty-zookeeper"'
+  .node: string
+  .room: number
+<action lay-log-image>:
+  .: object
+  .do: '"lay-log-image"'
+  .masters: array
+  .masters[]: string
+  .room: number
+  .source: null | object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+<action lay-zookeeper-image>:
+  .: object
+  .at: string
+  .do: '"lay-zookeeper-image"'
+  .fuzzEnd: null | string
+  .marks: '"containers" | "containers-and-ttl" | "none"'
+  .masters: array
+  .masters[]: string
+  .room: number
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+<action mark-agent-gone>:
+  .: object
+  .do: '"mark-agent-gone"'
+  .host: null | object
+  .host.address: string
+  .host.node: string
+  .id: string
+  .mayReturn: boolean
+<action put-app>:
+  .: object
+  .after: string
+  .do: '"put-app"'
+  .id: string
+  .kind: '"app" | "pod"'
+  .rollBack: boolean
+  .source: object
+  .source.backup: string
+  .source.file: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+  .was: null | string
+  .within: number
+<action put-job>:
+  .: object
+  .do: '"put-job"'
+  .id: string
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+  .was: array
+  .was[]: string
+<action remove-app>:
+  .: object
+  .do: '"remove-app"'
+  .id: string
+  .kind: '"app" | "pod"'
+  .was: null | string
+  .within: number
+<action remove-backup>:
+  .: object
+  .backup: string
+  .because: string
+  .do: '"remove-backup"'
+  .rules: object
+  .rules.keep: object
+  .rules.keep.daily: number
+  .rules.keep.last: number
+  .rules.keep.monthly: number
+  .rules.keep.weekly: number
+  .rules.keep.yearly: number
+  .rules.zone: string
+  .store: string
+<action remove-job>:
+  .: object
+  .do: '"remove-job"'
+  .id: string
+  .was: array
+  .was[]: string
+<action remove-leftover>:
+  .: object
+  .backup: string
+  .do: '"remove-leftover"'
+  .olderThan: number
+  .store: string
+<action remove-named-backup>:
+  .: object
+  .backup: string
+  .do: '"remove-named-backup"'
+  .manifest: string
+  .store: string
+<action restart-node>:
+  .: object
+  .do: '"restart-node"'
+  .node: string
+  .role: '"agent" | "master"'
+<action restore-subtree>:
+  .: object
+  .at: null | string
+  .do: '"restore-subtree"'
+  .how: '"merge" | "mirror" | "overwrite"'
+  .into: string
+  .path: string
+  .removesUpTo: string
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+<action return-to-version>:
+  .: object
+  .do: '"return-to-version"'
+  .id: string
+  .kind: '"app" | "pod"'
+  .version: string
+  .within: number
+<action scale-app>:
+  .: object
+  .do: '"scale-app"'
+  .id: string
+  .instances: number
+  .kind: '"app" | "pod"'
+  .was: null | string
+  .within: number
+<action sign-backup>:
+  .: object
+  .backup: string
+  .do: '"sign-backup"'
+  .manifest: string
+  .store: string
+<action start-after-swap>:
+  .: object
+  .do: '"start-after-swap"'
+  .masters: array
+  .masters[]: string
+  .what: '"replicated-log" | "zookeeper"'
+<action start-again>:
+  .: object
+  .do: '"start-again"'
+  .node: string
+  .service: '"mesos-master" | "zookeeper"'
+<action start-beside>:
+  .: object
+  .beside: string
+  .do: '"start-beside"'
+  .id: string
+  .instances: number
+  .kind: '"app" | "pod"'
+  .source: object
+  .source.backup: string
+  .source.file: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+  .was: string
+  .within: number
+<action stop-for-swap>:
+  .: object
+  .backAfter: number
+  .do: '"stop-for-swap"'
+  .masters: array
+  .masters[]: string
+  .what: '"replicated-log" | "zookeeper"'
+<action swap-data>:
+  .: object
+  .backAfter: number
+  .do: '"swap-data"'
+  .masters: array
+  .masters[]: string
+  .what: '"replicated-log" | "zookeeper"'
+<action take-backup>:
+  .: object
+  .absent: array
+  .absent[]: object
+  .absent[].what: string
+  .absent[].why: string
+  .do: '"take-backup"'
+  .encryption: '"none" | array'
+  .encryption[]: string
+  .objects: array
+  .objects[]: object
+  .objects[].from: string
+  .objects[].name: string
+  .objects[].orElse: array
+  .objects[].orElse[]: string
+  .objects[].what: '"bootstrap-genconf" | "cluster-file" | "etcd" | "iam-database" | "known-hosts" | "marathon-groups" |
+    "marathon-info" | "mesos-flags" | "mesos-maintenance-schedule" | "mesos-maintenance-status" | "mesos-quota" |
+    "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-files" |
+    "overlay-state" | "replicated-logs" | "replicated-logs-stopped" | "zookeeper-files" | "zookeeper-files-at-rest" |
+    "zookeeper-files-stopped" | "zookeeper-znodes"'
+  .store: string
+  .way: '"api" | "files" | "stopped"'
+<action unreserve>:
+  .: object
+  .agent: string
+  .do: '"unreserve"'
+  .framework: string
+  .roles: array
+  .roles[]: string
+<action upgrade-node>:
+  .: object
+  .do: '"upgrade-node"'
+  .node: string
+  .role: '"agent" | "master"'
+  .script: object
+  .script.from: string
+  .script.packages: string
+  .script.sha256: string
+  .script.to: string
+  .script.url: string
+<check agent-registered>:
+  .: object
+  .ask: '"agent-registered"'
+  .id: string
+  .node: string
+<check agent-standing>:
+  .: object
+  .ask: '"agent-standing"'
+  .id: string
+  .is: '"active" | "drained"'
+  .node: string
+<check agents-registered>:
+  .: object
+  .ask: '"agents-registered"'
+  .wanted: '"all-known" | array'
+  .wanted[]: string
+<check all-serving>:
+  .: object
+  .ask: '"all-serving"'
+  .masters: array
+  .masters[]: string
+<check apps-no-worse>:
+  .: object
+  .ask: '"apps-no-worse"'
+  .baseline: array
+  .baseline[]: object
+  .baseline[].id: string
+  .baseline[].tasks: number
+  .node: string
+<check apps-settled>:
+  .: object
+  .apps: array
+  .apps[]: string
+  .ask: '"apps-settled"'
+  .pods: array
+  .pods[]: string
+<check as-before>:
+  .: object
+  .ask: '"as-before"'
+  .baseline: object
+  .baseline.agents: array
+  .baseline.agents[]: object
+  .baseline.agents[].address: string
+  .baseline.agents[].id: string
+  .baseline.agents[].node: string
+  .baseline.apps: array
+  .baseline.apps[]: object
+  .baseline.apps[].id: string
+  .baseline.apps[].instances: number
+  .baseline.apps[].running: number
+  .baseline.apps[].unhealthy: number
+  .baseline.frameworkId: null | string
+<check attributes-kept>:
+  .: object
+  .ask: '"attributes-kept"'
+  .node: string
+  .reinstalls: boolean
+  .version: string
+<check backup-fresh>:
+  .: object
+  .ask: '"backup-fresh"'
+  .atMost: number
+<check gets-traffic>:
+  .: object
+  .app: string
+  .ask: '"gets-traffic"'
+  .balancers: array
+  .balancers[]: string
+  .drained: null | string
+  .instances: number
+<check hosts-ready>:
+  .: object
+  .ask: '"hosts-ready"'
+  .masters: array
+  .masters[]: string
+<check marathon-answers>:
+  .: object
+  .ask: '"marathon-answers"'
+<check member-is-filled>:
+  .: object
+  .ask: '"member-is-filled"'
+  .node: string
+  .others: array
+  .others[]: string
+<check no-deployments>:
+  .: object
+  .ask: '"no-deployments"'
+<check node-is-well>:
+  .: object
+  .ask: '"node-is-well"'
+  .node: string
+  .packages: string
+  .role: '"agent" | "master"'
+  .version: string
+<check one-mesos-leader>:
+  .: object
+  .ask: '"one-mesos-leader"'
+  .masters: array
+  .masters[]: string
+<check one-version>:
+  .: object
+  .ask: '"one-version"'
+  .nodes: array
+  .nodes[]: string
+  .version: string
+<check operator-agrees>:
+  .: object
+  .app: string
+  .ask: '"operator-agrees"'
+  .canary: string
+  .instances: number
+  .of: number
+<check others-are-well>:
+  .: object
+  .ask: '"others-are-well"'
+  .node: string
+  .others: array
+  .others[]: string
+<check others-can-fill>:
+  .: object
+  .ask: '"others-can-fill"'
+  .node: string
+  .others: array
+  .others[]: string
+<check ready-for-swap>:
+  .: object
+  .ask: '"ready-for-swap"'
+  .masters: array
+  .masters[]: string
+  .room: number
+  .version: string
+  .what: '"replicated-log" | "zookeeper"'
+<check registrar-recovered>:
+  .: object
+  .ask: '"registrar-recovered"'
+  .masters: array
+  .masters[]: string
+<check restored-data-serves>:
+  .: object
+  .ask: '"restored-data-serves"'
+  .image: string
+  .masters: array
+  .masters[]: string
+  .sample: array
+  .sample[]: object
+  .sample[].czxid: string
+  .sample[].path: string
+  .what: '"replicated-log" | "zookeeper"'
+<check script-reachable>:
+  .: object
+  .ask: '"script-reachable"'
+  .nodes: array
+  .nodes[]: string
+  .script: object
+  .script.from: string
+  .script.packages: string
+  .script.sha256: string
+  .script.to: string
+  .script.url: string
+<check store-writable>:
+  .: object
+  .ask: '"store-writable"'
+  .store: string
+<check subtree-as-backup>:
+  .: object
+  .ask: '"subtree-as-backup"'
+  .at: null | string
+  .how: '"merge" | "mirror" | "overwrite"'
+  .into: string
+  .path: string
+  .removesUpTo: string
+  .source: object
+  .source.backup: string
+  .source.identity: null | string
+  .source.manifest: string
+  .source.object: string
+  .source.sha256: string
+  .source.store: string
+<check zookeeper-at-rest>:
+  .: object
+  .ask: '"zookeeper-at-rest"'
+  .masters: array
+  .masters[]: string
+<check zookeeper-quorum>:
+  .: object
+  .ask: '"zookeeper-quorum"'
+  .masters: array
+  .masters[]: string
+  .unreached: array
+  .unreached[]: string
+<during>:
+  .: object
+  .close: <step>
+  .id: string
+  .kind: '"during"'
+  .open: <step>
+  .parts: array
+  .parts[]: <gate> | <step>
+  .title: string
+<event brought-back>:
+  .: object
+  .at: string
+  .event: '"brought-back"'
+  .evidence: string
+  .part: string
+  .run: string
+<event gate-asked>:
+  .: object
+  .at: string
+  .event: '"gate-asked"'
+  .part: string
+  .secondsLeft: number
+  .verdict: object
+  .verdict.deleted: array
+  .verdict.deleted[]: string
+  .verdict.remedy: string
+  .verdict.saw: string
+  .verdict.unknown: boolean
+  .verdict.wanted: string
+  .verdict.well: boolean
+<event gate-passed>:
+  .: object
+  .at: string
+  .event: '"gate-passed"'
+  .part: string
+  .run: string
+  .verdict: object
+  .verdict.deleted: array
+  .verdict.deleted[]: string
+  .verdict.remedy: string
+  .verdict.saw: string
+  .verdict.unknown: boolean
+  .verdict.wanted: string
+  .verdict.well: boolean
+<event gate-unwell>:
+  .: object
+  .at: string
+  .event: '"gate-unwell"'
+  .part: string
+  .run: string
+  .verdict: object
+  .verdict.deleted: array
+  .verdict.deleted[]: string
+  .verdict.remedy: string
+  .verdict.saw: string
+  .verdict.unknown: boolean
+  .verdict.wanted: string
+  .verdict.well: boolean
+<event held>:
+  .: object
+  .at: string
+  .by: string
+  .event: '"held"'
+  .node: string
+  .reason: string
+  .run: string
+<event lane-finished>:
+  .: object
+  .at: string
+  .event: '"lane-finished"'
+  .node: string
+  .rolling: string
+  .run: string
+<event lane-started>:
+  .: object
+  .at: string
+  .because: string
+  .event: '"lane-started"'
+  .node: string
+  .rolling: string
+  .run: string
+<event lane-stopped>:
+  .: object
+  .at: string
+  .event: '"lane-stopped"'
+  .node: string
+  .rolling: string
+  .run: string
+  .stop: <stop>
+<event overridden>:
+  .: object
+  .at: string
+  .by: string
+  .event: '"overridden"'
+  .part: string
+  .reason: string
+  .run: string
+<event released>:
+  .: object
+  .at: string
+  .by: string
+  .event: '"released"'
+  .node: string
+  .run: string
+<event resolved>:
+  .: object
+  .as: '"done" | "not-done" | "repair"'
+  .at: string
+  .by: string
+  .event: '"resolved"'
+  .part: string
+  .reason: string
+  .run: string
+<event run-abandoned>:
+  .: object
+  .at: string
+  .by: string
+  .event: '"run-abandoned"'
+  .reason: string
+  .run: string
+<event run-failed>:
+  .: object
+  .at: string
+  .event: '"run-failed"'
+  .run: string
+  .stop: <stop>
+<event run-finished>:
+  .: object
+  .at: string
+  .event: '"run-finished"'
+  .run: string
+<event run-paused>:
+  .: object
+  .at: string
+  .event: '"run-paused"'
+  .run: string
+  .stop: <stop>
+<event run-resumed>:
+  .: object
+  .at: string
+  .by: object
+  .by.host: string
+  .by.pid: number
+  .by.token: number
+  .by.user: string
+  .event: '"run-resumed"'
+  .run: string
+<event run-started>:
+  .: object
+  .at: string
+  .by: object
+  .by.host: string
+  .by.pid: number
+  .by.token: number
+  .by.user: string
+  .event: '"run-started"'
+  .plan: <plan>
+  .run: string
+<event said>:
+  .: object
+  .at: string
+  .event: '"said"'
+  .part: string
+  .text: string
+<event soaked>:
+  .: object
+  .at: string
+  .event: '"soaked"'
+  .rolling: string
+  .run: string
+<event step-failed>:
+  .: object
+  .at: string
+  .error: string
+  .event: '"step-failed"'
+  .part: string
+  .run: string
+<event step-finished>:
+  .: object
+  .at: string
+  .event: '"step-finished"'
+  .evidence: string
+  .found: '"absent" | "in-place"'
+  .part: string
+  .run: string
+<event step-started>:
+  .: object
+  .at: string
+  .event: '"step-started"'
+  .part: string
+  .run: string
+<event stopping>:
+  .: object
+  .at: string
+  .event: '"stopping"'
+  .text: string
+<event waiting>:
+  .: object
+  .at: string
+  .event: '"waiting"'
+  .part: string
+  .text: string
+<gate>:
+  .: object
+  .check: <check agent-registered> | <check agent-standing> | <check agents-registered> | <check all-serving> | <check
+    apps-no-worse> | <check apps-settled> | <check as-before> | <check attributes-kept> | <check backup-fresh> | <check
+    gets-traffic> | <check hosts-ready> | <check marathon-answers> | <check member-is-filled> | <check no-deployments> |
+    <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check
+    others-are-well> | <check others-can-fill> | <check ready-for-swap> | <check registrar-recovered> | <check
+    restored-data-serves> | <check script-reachable> | <check store-writable> | <check subtree-as-backup> | <check
+    zookeeper-at-rest> | <check zookeeper-quorum> | object
+  .check.ask: string
+  .id: string
+  .kind: '"gate"'
+  .noOverride: string
+  .patience: object
+  .patience.every: number
+  .patience.steady: number
+  .patience.within: number
+  .title: string
+<manifest>:
+  .: object
+  .absent: array
+  .absent[]: object
+  .absent[].what: string
+  .absent[].why: string
+  .backup: string
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .dcosctl: string
+  .encryption: '"age" | "none"'
+  .finished: string
+  .format: '"dcosctl-backup"'
+  .host: string
+  .levels: object
+  .levels.decoded: boolean
+  .levels.stored: boolean
+  .objects: array
+  .objects[]: object
+  .objects[].bytes: number
+  .objects[].content: object
+  .objects[].content.*: array | boolean | null | number | object | string
+  .objects[].content.*.*: any
+  .objects[].content.*[]: any
+  .objects[].content.agents: number
+  .objects[].content.apps: number
+  .objects[].content.behind: array
+  .objects[].content.behind[]: string
+  .objects[].content.claim: '"exact" | "except" | "fuzzy"'
+  .objects[].content.committed: string
+  .objects[].content.exactAt: string
+  .objects[].content.files: number
+  .objects[].content.from: string
+  .objects[].content.fuzzEnd: string
+  .objects[].content.incomplete: array
+  .objects[].content.incomplete[]: object
+  .objects[].content.incomplete[].from: string
+  .objects[].content.incomplete[].why: string
+  .objects[].content.kind: '"bootstrap-genconf" | "cluster-file" | "etcd" | "iam-database" | "known-hosts" |
+    "marathon-groups" | "marathon-info" | "mesos-flags" | "mesos-maintenance-schedule" | "mesos-maintenance-status" |
+    "mesos-quota" | "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-files"
+    | "overlay-state" | "replicated-logs" | "unknown" | "zookeeper-files" | "zookeeper-znodes"'
+  .objects[].content.largestZnode: object
+  .objects[].content.largestZnode.bytes: number
+  .objects[].content.largestZnode.path: string
+  .objects[].content.logs: object
+  .objects[].content.logs.*: array | boolean | null | number | object | string
+  .objects[].content.logs.*.*: any
+  .objects[].content.logs.*[]: any
+  .objects[].content.notCompared: string
+  .objects[].content.recipients: array
+  .objects[].content.recipients[]: string
+  .objects[].content.serverVersion: string
+  .objects[].content.version: string
+  .objects[].content.written: object
+  .objects[].content.written.*: array | boolean | null | number | object | string
+  .objects[].content.written.*.*: any
+  .objects[].content.written.*[]: any
+  .objects[].content.znodes: number
+  .objects[].content.znodesInSnapshot: number
+  .objects[].level: '"decoded" | "stored"'
+  .objects[].name: string
+  .objects[].plainBytes: number
+  .objects[].plainSha256: string
+  .objects[].sha256: string
+  .restores: array
+  .restores[]: object
+  .restores[].but: string
+  .restores[].can: '"absent" | "depends" | "no" | "yes"'
+  .restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .restores[].why: string
+  .signed: object
+  .signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .signed.fingerprint: string
+  .signed.key: string
+  .signed.name: string
+  .signed.why: string
+  .started: string
+  .sums: string
+  .verified: object
+  .verified.backup: string
+  .verified.clusterId: string
+  .verified.failed: null | object
+  .verified.failed.at: string
+  .verified.failed.level: '"decoded" | "drilled" | "opened" | "stored"'
+  .verified.failed.why: string
+  .verified.format: '"dcosctl-verified"'
+  .verified.reached: object
+  .verified.reached.decoded: string
+  .verified.reached.drilled: string
+  .verified.reached.opened: string
+  .verified.reached.stored: string
+  .verified.signed: object
+  .verified.signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .verified.signed.fingerprint: string
+  .verified.signed.key: string
+  .verified.signed.name: string
+  .verified.signed.why: string
+  .verified.version: number
+  .version: number
+  .way: '"api" | "files" | "stopped"'
+<plan>:
+  .: object
+  .accepted: array
+  .accepted[]: object
+  .accepted[].by: string
+  .accepted[].reason: string
+  .accepted[].what: string
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .format: number
+  .kind: '"changing" | "reading"'
+  .lock: '"changing" | "changing-without-zookeeper" | "none" | "reading" | "reading-without-zookeeper"'
+  .madeFrom: object
+  .madeFrom.at: null | string
+  .madeFrom.backup: null | string
+  .madeFrom.command: '"restore" | "upgrade"'
+  .madeFrom.how: '"merge" | "mirror" | "overwrite"'
+  .madeFrom.identity: null | string
+  .madeFrom.into: null | string
+  .madeFrom.node: null | string
+  .madeFrom.only: string
+  .madeFrom.scriptUrl: string
+  .notes: array
+  .notes[]: string
+  .onFailure: '"end" | "pause"'
+  .runbook: string
+  .stages: array
+  .stages[]: object
+  .stages[].id: string
+  .stages[].parts: array
+  .stages[].parts[]: <during> | <gate> | <rolling> | <step>
+  .stages[].title: string
+  .summary: object
+  .summary.lines: array
+  .summary.lines[]: string
+  .summary.title: string
+  .title: string
+<rolling>:
+  .: object
+  .atMost: number
+  .budget: object
+  .budget.failures: number
+  .canaries: number
+  .id: string
+  .kind: '"rolling"'
+  .lanes: array
+  .lanes[]: object
+  .lanes[].node: string
+  .lanes[].parts: array
+  .lanes[].parts[]: <during> | <gate> | <step>
+  .order: '"as-listed" | "by-rank"'
+  .patience: object
+  .patience.every: number
+  .patience.steady: number
+  .patience.within: number
+  .soak: number
+  .title: string
+<step>:
+  .: object
+  .action:
+    <action activate-agent> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> |
+    <action destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action free-disk> | <action
+    lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action mark-agent-gone> | <action
+    put-app> | <action put-job> | <action remove-app> | <action remove-backup> | <action remove-job> | <action
+    remove-leftover> | <action remove-named-backup> | <action restart-node> | <action restore-subtree> | <action
+    return-to-version> | <action scale-app> | <action sign-backup> | <action start-after-swap> | <action start-again> |
+    <action start-beside> | <action stop-for-swap> | <action swap-data> | <action take-backup> | <action unreserve> |
+    <action upgrade-node> | object
+  .action.do: string
+  .id: string
+  .kind: '"step"'
+  .title: string
+<stop>:
+  .: object
+  .canRepair: boolean
+  .part: string
+  .reason: string
+  .remedy: string
+  .why: '"budget" | "claim-lost" | "gate" | "in-doubt" | "interrupted" | "step"'
+agent forget:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+apps apply:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+apps diff:
+  .: object
+  .added: array
+  .added[]: string
+  .changed: array
+  .changed[]: object
+  .changed[].fields: array
+  .changed[].fields[]: string
+  .changed[].id: string
+  .removed: array
+  .removed[]: string
+apps export:
+  .: object
+  .files: array
+  .files[]: string
+apps lint:
+  .: object
+  .findings: array
+  .findings[]: object
+  .findings[].app: string
+  .findings[].file: string
+  .findings[].line: number
+  .findings[].message: string
+  .findings[].path: string
+  .findings[].rule: string
+  .findings[].severity: '"error" | "note" | "warning"'
+  .findings[].suggestion: string
+  .id: string
+  .severity: '"error" | "note" | "warning"'
+  .why: string
+apps rollback:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+backup:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+backup diff:
+  .: object
+  .after: object
+  .after.bytes: null | number
+  .after.mtime: number
+  .after.mzxid: string
+  .after.name: string
+  .after.version: number
+  .after.zookeeper: null | object
+  .after.zookeeper.znodes: number
+  .after.zookeeper.zxid: string
+  .before: object
+  .before.bytes: null | number
+  .before.mtime: number
+  .before.mzxid: string
+  .before.name: string
+  .before.version: number
+  .before.zookeeper: null | object
+  .before.zookeeper.znodes: number
+  .before.zookeeper.zxid: string
+  .change: '"acl" | "added" | "changed" | "created" | "data and acl" | "data" | "deleted" | "removed" | "stat"'
+  .ephemeral: boolean
+  .fields: array
+  .fields[]: object
+  .fields[].after: string
+  .fields[].before: string
+  .fields[].field: string
+  .kind: string
+  .name: string
+  .notCompared: array
+  .notCompared[]: string
+  .path: string
+backup list:
+  .: object
+  .damaged: array
+  .damaged[]: object
+  .damaged[].backup: string
+  .damaged[].why: string
+  .foreign: array
+  .foreign[]: object
+  .foreign[].backup: string
+  .foreign[].clusterId: string
+  .leftovers: array
+  .leftovers[]: object
+  .leftovers[].backup: string
+  .leftovers[].bytes: number
+  .leftovers[].lastWrite: string
+  .restorable: array
+  .restorable[]: object
+  .restorable[].backup: string
+  .restorable[].restores: array
+  .restorable[].restores[]: object
+  .restorable[].restores[].but: string
+  .restorable[].restores[].can: '"absent" | "depends" | "no" | "yes"'
+  .restorable[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .restorable[].restores[].why: string
+  .signatures: array
+  .signatures[]: object
+  .signatures[].backup: string
+  .signatures[].by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .signatures[].fingerprint: string
+  .signatures[].key: string
+  .signatures[].name: string
+  .signatures[].why: string
+  .store: string
+  .verified: array
+  .verified[]: object
+  .verified[].backup: string
+  .verified[].clusterId: string
+  .verified[].failed: null | object
+  .verified[].failed.at: string
+  .verified[].failed.level: '"decoded" | "drilled" | "opened" | "stored"'
+  .verified[].failed.why: string
+  .verified[].format: '"dcosctl-verified"'
+  .verified[].reached: object
+  .verified[].reached.decoded: string
+  .verified[].reached.drilled: string
+  .verified[].reached.opened: string
+  .verified[].reached.stored: string
+  .verified[].signed: object
+  .verified[].signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .verified[].signed.fingerprint: string
+  .verified[].signed.key: string
+  .verified[].signed.name: string
+  .verified[].signed.why: string
+  .verified[].version: number
+  .whole: array
+  .whole[]: <manifest>
+backup notify:
+  .: object
+  .deliveries: array
+  .deliveries[]: object
+  .deliveries[].to: string
+  .deliveries[].trouble: string
+backup prune:
+  .: object
+  .decisions: array
+  .decisions[]: object
+  .decisions[].backup: string
+  .decisions[].because: string
+  .decisions[].isKept: boolean
+  .fates: array
+  .fates[]: object
+  .fates[].backup: string
+  .fates[].because: string
+  .fates[].isKept: boolean
+  .plan: <plan>
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+backup remove:
+  .: object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+backup schedule:
+  .: object
+  .files: array
+  .files[]: object
+  .files[].path: string
+  .files[].text: string
+  .next: array
+  .next[]: string
+  .status: string
+backup schedule remove:
+  .: object
+  .removed: array
+  .removed[]: string
+backup schedule show:
+  .: object
+  .cluster: string
+  .installed: array
+  .installed[]: object
+  .installed[].facts: object
+  .installed[].facts.cluster: string
+  .installed[].facts.config: string
+  .installed[].facts.cron: string
+  .installed[].facts.home: string
+  .installed[].facts.id: string
+  .installed[].facts.jitter: number
+  .installed[].facts.launcher: string
+  .installed[].facts.system: '"cron" | "systemd"'
+  .installed[].facts.user: string
+  .installed[].files: array
+  .installed[].files[]: object
+  .installed[].files[].is: string
+  .installed[].files[].path: string
+  .installed[].next: array
+  .installed[].next[]: string
+  .installed[].system: string
+  .last: null | object
+  .last.clusterId: string
+  .last.ended: null | object
+  .last.ended.at: string
+  .last.ended.code: string
+  .last.ended.exit: number
+  .last.ended.was: string
+  .last.ended.what: string
+  .last.format: '"dcosctl-last-backup"'
+  .last.lastSuccess: null | object
+  .last.lastSuccess.backup: string
+  .last.lastSuccess.bytes: number
+  .last.lastSuccess.finished: string
+  .last.lastSuccess.level: '"decoded" | "stored"'
+  .last.lastSuccess.objects: number
+  .last.lastSuccess.started: string
+  .last.process: null | object
+  .last.process.mark: string
+  .last.process.pid: number
+  .last.started: string
+  .last.trouble: string
+  .last.version: number
+  .lastIs: '"at work" | "ended" | "hangs" | "killed" | "unknown" | null'
+  .newest: object
+  .newest.good: null | object
+  .newest.good.backup: string
+  .newest.good.bytes: number
+  .newest.good.finished: string
+  .newest.good.level: '"decoded" | "stored"'
+  .newest.good.objects: number
+  .newest.good.started: string
+  .newest.passedOver: array
+  .newest.passedOver[]: object
+  .newest.passedOver[].backup: string
+  .newest.passedOver[].why: string
+  .newest.unknown: string
+  .newest.where: string
+  .next: array
+  .next[]: string
+  .problems: array
+  .problems[]: string
+backup show:
+  .: <manifest>
+backup sign:
+  .: <plan> | object
+  .backup: string
+  .run: string
+  .signed: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+backup verify:
+  .: object
+  .backup: string
+  .backups: array
+  .backups[]: object
+  .backups[].backup: string
+  .backups[].bytes: number
+  .backups[].drilled: object
+  .backups[].drilled.differences: array
+  .backups[].drilled.differences[]: object
+  .backups[].drilled.differences[].path: string
+  .backups[].drilled.differences[].saw: string
+  .backups[].drilled.differences[].wanted: string
+  .backups[].drilled.differing: number
+  .backups[].drilled.excluded: array
+  .backups[].drilled.excluded[]: string
+  .backups[].drilled.place: string
+  .backups[].drilled.problem: string
+  .backups[].drilled.version: string
+  .backups[].drilled.znodes: number
+  .backups[].drilled.zxid: string
+  .backups[].findings: array
+  .backups[].findings[]: object
+  .backups[].findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
+  .backups[].findings[].object: string
+  .backups[].findings[].saw: string
+  .backups[].findings[].wanted: string
+  .backups[].objects: number
+  .backups[].reached: '"decoded" | "drilled" | "opened" | "stored"'
+  .backups[].remarks: array
+  .backups[].remarks[]: string
+  .backups[].restores: array
+  .backups[].restores[]: object
+  .backups[].restores[].but: string
+  .backups[].restores[].can: '"absent" | "depends" | "no" | "yes"'
+  .backups[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .backups[].restores[].why: string
+  .backups[].short: string
+  .backups[].signed: object
+  .backups[].signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .backups[].signed.fingerprint: string
+  .backups[].signed.key: string
+  .backups[].signed.name: string
+  .backups[].signed.why: string
+  .backups[].unrecorded: string
+  .backups[].well: boolean
+  .backups[].zookeeper: object
+  .backups[].zookeeper.transactions: number
+  .backups[].zookeeper.znodes: number
+  .backups[].zookeeper.zxid: string
+  .bytes: number
+  .drilled: object
+  .drilled.differences: array
+  .drilled.differences[]: object
+  .drilled.differences[].path: string
+  .drilled.differences[].saw: string
+  .drilled.differences[].wanted: string
+  .drilled.differing: number
+  .drilled.excluded: array
+  .drilled.excluded[]: string
+  .drilled.place: string
+  .drilled.problem: string
+  .drilled.version: string
+  .drilled.znodes: number
+  .drilled.zxid: string
+  .findings: array
+  .findings[]: object
+  .findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
+  .findings[].object: string
+  .findings[].saw: string
+  .findings[].wanted: string
+  .left: number
+  .objects: number
+  .reached: '"decoded" | "drilled" | "opened" | "stored"'
+  .remarks: array
+  .remarks[]: string
+  .restores: array
+  .restores[]: object
+  .restores[].but: string
+  .restores[].can: '"absent" | "depends" | "no" | "yes"'
+  .restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .restores[].why: string
+  .short: string
+  .signed: object
+  .signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .signed.fingerprint: string
+  .signed.key: string
+  .signed.name: string
+  .signed.why: string
+  .store: string
+  .unrecorded: string
+  .well: boolean
+  .zookeeper: object
+  .zookeeper.transactions: number
+  .zookeeper.znodes: number
+  .zookeeper.zxid: string
+check:
+  .: object
+  .category: '"agents" | "apps" | "backups" | "masters" | "mesos" | "nodes" | "security" | "zookeeper"'
+  .checks: array
+  .checks[]: object
+  .checks[].category: '"agents" | "apps" | "backups" | "masters" | "mesos" | "nodes" | "security" | "zookeeper"'
+  .checks[].deleted: array
+  .checks[].deleted[]: string
+  .checks[].healthy: boolean
+  .checks[].id: string
+  .checks[].remedy: null | string
+  .checks[].saw: string
+  .checks[].seconds: number
+  .checks[].severity: '"error" | "note" | "warning"'
+  .checks[].source: string
+  .checks[].title: string
+  .checks[].unknown: boolean
+  .checks[].wanted: string
+  .checks[].well: boolean
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .healthy: boolean
+  .id: string
+  .isBasic: boolean
+  .limit: object
+  .limit.unit: string
+  .limit.usual: number
+  .looks: object
+  .looks.apart: number
+  .looks.times: number
+  .overTime: boolean
+  .remedy: string
+  .severity: '"error" | "note" | "warning"'
+  .source: string
+  .title: string
+  .well: boolean
+  .why: string
+completion:
+  .: object
+  .script: string
+disk:
+  .: <plan> | object
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .deletable: array
+  .deletable[]: object
+  .deletable[].bytes: number
+  .deletable[].count: number
+  .deletable[].kind: '"containers" | "images" | "journal" | "packages" | "sandboxes" | "zookeeper"'
+  .deletable[].node: string
+  .disks: array
+  .disks[]: object
+  .disks[].bytes: number
+  .disks[].free: number
+  .disks[].fullIn: null | number
+  .disks[].mount: string
+  .disks[].node: string
+  .disks[].uses: array
+  .disks[].uses[]: object
+  .disks[].uses[].bytes: null | number
+  .disks[].uses[].what: string
+  .error: object
+  .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+  .error.exit: number
+  .error.next: array
+  .error.next[]: string
+  .error.state: string
+  .error.was: string
+  .error.what: string
+  .failed: array
+  .failed[]: object
+  .failed[].error: string
+  .failed[].node: string
+  .hasHistory: boolean
+  .noAgents: string
+  .run: string
+  .stages: array
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+error:
+  .: object
+  .error: object
+  .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+  .error.exit: number
+  .error.next: array
+  .error.next[]: string
+  .error.state: string
+  .error.was: string
+  .error.what: string
+frameworks cleanup:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+frameworks list:
+  .: object
+  .agentsAway: number
+  .frameworks: array
+  .frameworks[]: object
+  .frameworks[].isConnected: boolean
+  .frameworks[].key: string
+  .frameworks[].name: string
+  .frameworks[].removedAt: null | string
+  .frameworks[].reservations: array
+  .frameworks[].reservations[]: object
+  .frameworks[].reservations[].agent: string
+  .frameworks[].reservations[].cpus: number
+  .frameworks[].reservations[].disk: number
+  .frameworks[].reservations[].hostname: string
+  .frameworks[].reservations[].mem: number
+  .frameworks[].reservations[].roles: array
+  .frameworks[].reservations[].roles[]: string
+  .frameworks[].reservations[].volumes: array
+  .frameworks[].reservations[].volumes[]: object
+  .frameworks[].reservations[].volumes[].id: string
+  .frameworks[].reservations[].volumes[].mib: number
+  .frameworks[].reservations[].volumes[].role: string
+  .frameworks[].sharedBy: array
+  .frameworks[].sharedBy[]: string
+  .frameworks[].state: '"inactive" | "registered" | "removed" | "unknown"'
+  .frameworks[].tasks: number
+  .frameworks[].znodes: null | object
+  .frameworks[].znodes.bytes: number
+  .frameworks[].znodes.changed: string
+  .frameworks[].znodes.created: string
+  .frameworks[].znodes.held: number
+  .frameworks[].znodes.path: string
+  .frameworks[].znodes.znodes: number
+  .unreadable: array
+  .unreadable[]: string
+init:
+  .: object
+  .agents: array
+  .agents[]: object
+  .agents[].address: string
+  .agents[].host: string
+  .agents[].name: string
+  .backup: string
+  .cluster: string
+  .clusterId: string
+  .knownHosts: string
+  .masters: array
+  .masters[]: object
+  .masters[].address: string
+  .masters[].host: string
+  .masters[].name: string
+  .path: string
+inspect replicated-log:
+  .: object
+  .begin: number
+  .end: number
+  .holes: array
+  .holes[]: number
+  .status: '"EMPTY" | "RECOVERING" | "STARTING" | "VOTING"'
+  .unlearned: array
+  .unlearned[]: number
+  .variables: object
+  .variables.*: object
+  .variables.*.agents: array
+  .variables.*.agents[]: object
+  .variables.*.agents[].deactivated: boolean
+  .variables.*.agents[].hostname: string
+  .variables.*.agents[].id: string
+  .variables.*.agents[].ip: string
+  .variables.*.agents[].subnets: array
+  .variables.*.agents[].subnets[]: object
+  .variables.*.agents[].subnets[].overlay: string
+  .variables.*.agents[].subnets[].subnet: null | string
+  .variables.*.bytes: number
+  .variables.*.gone: array
+  .variables.*.gone[]: object
+  .variables.*.gone[].deactivated: boolean
+  .variables.*.gone[].id: string
+  .variables.*.gone[].since: string
+  .variables.*.machines: array
+  .variables.*.machines[]: object
+  .variables.*.machines[].machine: string
+  .variables.*.machines[].mode: string
+  .variables.*.maintenance: array
+  .variables.*.maintenance[]: object
+  .variables.*.maintenance[].for: number
+  .variables.*.maintenance[].from: string
+  .variables.*.maintenance[].machines: array
+  .variables.*.maintenance[].machines[]: string
+  .variables.*.minimumCapabilities: array
+  .variables.*.minimumCapabilities[]: string
+  .variables.*.overlays: array
+  .variables.*.overlays[]: object
+  .variables.*.overlays[].name: string
+  .variables.*.overlays[].subnet: null | string
+  .variables.*.quotas: array
+  .variables.*.quotas[]: object
+  .variables.*.quotas[].guarantees: object
+  .variables.*.quotas[].guarantees.*: number
+  .variables.*.quotas[].limits: object
+  .variables.*.quotas[].limits.*: number
+  .variables.*.quotas[].role: string
+  .variables.*.unreachable: array
+  .variables.*.unreachable[]: object
+  .variables.*.unreachable[].deactivated: boolean
+  .variables.*.unreachable[].id: string
+  .variables.*.unreachable[].since: string
+  .variables.*.uuid: string
+  .variables.*.weights: array
+  .variables.*.weights[]: object
+  .variables.*.weights[].role: string
+  .variables.*.weights[].weight: number
+inspect zookeeper:
+  .: object
+  .claim: '"exact" | "none" | "up-to-damage"'
+  .foreign: array
+  .foreign[]: string
+  .notes: array
+  .notes[]: object
+  .notes[].expected: string
+  .notes[].file: string
+  .notes[].offset: number
+  .notes[].saw: string
+  .reason: string
+  .subtrees: array
+  .subtrees[]: object
+  .subtrees[].bytes: number
+  .subtrees[].max: number
+  .subtrees[].mean: number
+  .subtrees[].min: number
+  .subtrees[].p99: number
+  .subtrees[].path: string
+  .subtrees[].withoutAcl: number
+  .subtrees[].znodes: number
+  .whole: object
+  .whole.bytes: number
+  .whole.max: number
+  .whole.mean: number
+  .whole.min: number
+  .whole.p99: number
+  .whole.withoutAcl: number
+  .whole.znodes: number
+  .zxid: null | string
+inspect zookeeper --log:
+  .: object
+  .bytes: number
+  .ephemeral: boolean
+  .op: '"closeSession" | "create" | "createSession" | "delete" | "setAcl" | "setData"'
+  .path: string
+  .session: string
+  .sessionEnded: boolean
+  .time: number
+  .version: number
+  .zxid: string
+last-backup.json:
+  .: object
+  .clusterId: string
+  .ended: null | object
+  .ended.at: string
+  .ended.code: string
+  .ended.exit: number
+  .ended.was: string
+  .ended.what: string
+  .format: '"dcosctl-last-backup"'
+  .lastSuccess: null | object
+  .lastSuccess.backup: string
+  .lastSuccess.bytes: number
+  .lastSuccess.finished: string
+  .lastSuccess.level: '"decoded" | "stored"'
+  .lastSuccess.objects: number
+  .lastSuccess.started: string
+  .process: null | object
+  .process.mark: string
+  .process.pid: number
+  .started: string
+  .version: number
+node activate:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+node drain:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+node exec:
+  .: object
+  .failed: number
+  .nodes: array
+  .nodes[]: object
+  .nodes[].error: string
+  .nodes[].exit: number
+  .nodes[].node: string
+  .nodes[].stderr: string
+  .nodes[].stdout: string
+  .nodes[].timedOut: boolean
+node list:
+  .: object
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .error: object
+  .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+  .error.exit: number
+  .error.next: array
+  .error.next[]: string
+  .error.state: string
+  .error.was: string
+  .error.what: string
+  .nodes: array
+  .nodes[]: object
+  .nodes[].address: null | string
+  .nodes[].leads: array
+  .nodes[].leads[]: '"marathon" | "mesos" | "zookeeper"'
+  .nodes[].name: string
+  .nodes[].reason: string
+  .nodes[].role: '"agent" | "master"'
+  .nodes[].state:
+    '"active" | "deactivated" | "drained" | "draining" | "in maintenance" | "not active" | "not registered"
+    | "unreachable"'
+  .nodes[].used: null | object
+  .nodes[].used.cpus: number
+  .nodes[].used.disk: number
+  .nodes[].used.memory: number
+  .nodes[].version: null | string
+node logs:
+  .: object
+  .entries: array
+  .entries[]: object
+  .entries[].text: string
+  .entries[].time: number
+  .failed: array
+  .failed[]: string
+node restart:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+restore:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+run abandon:
+  .: object
+  .reason: string
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused" | "released"'
+  .stop: <stop>
+run adopt:
+  .: object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+run hold:
+  .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
+    lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event resolved> | <event
+    run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event run-resumed> | <event
+    run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event step-started>
+run list:
+  .: object
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .lock: object
+  .lock.trouble: string
+  .lock.value: null | object
+  .lock.value.driver: object
+  .lock.value.driver.host: string
+  .lock.value.driver.pid: number
+  .lock.value.driver.user: string
+  .lock.value.run: string
+  .lock.value.runbook: string
+  .lock.value.since: string
+  .lock.value.state: '"paused" | "running" | "taking"'
+  .lock.value.where: '"ZooKeeper" | "the masters'' disks"'
+  .lock.value.who: object
+  .lock.value.who.host: string
+  .lock.value.who.pid: number
+  .lock.value.who.user: string
+  .runs: array
+  .runs[]: object
+  .runs[].lastAt: string
+  .runs[].run: string
+  .runs[].status: string
+  .runs[].title: string
+run log:
+  .: object
+  .records: array
+  .records[]: object
+  .records[].at: string
+  .records[].event: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event
+    lane-finished> | <event lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event
+    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
+    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
+    step-started>
+  .records[].seq: number
+  .run: string
+run release:
+  .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
+    lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event resolved> | <event
+    run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event run-resumed> | <event
+    run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event step-started>
+run report:
+  .: object
+  .file: string
+  .run: string
+run resolve:
+  .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
+    lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event resolved> | <event
+    run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event run-resumed> | <event
+    run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event step-started>
+run resume:
+  .: object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+run show:
+  .: object
+  .drivers: array
+  .drivers[]: object
+  .drivers[].host: string
+  .drivers[].pid: number
+  .drivers[].token: number
+  .drivers[].user: string
+  .gates: object
+  .gates.*: object
+  .gates.*.is: '"not-asked" | "passed" | "unwell"'
+  .gates.*.override: object
+  .gates.*.override.by: string
+  .gates.*.override.reason: string
+  .gates.*.verdict: object
+  .gates.*.verdict.deleted: array
+  .gates.*.verdict.deleted[]: string
+  .gates.*.verdict.remedy: string
+  .gates.*.verdict.saw: string
+  .gates.*.verdict.unknown: boolean
+  .gates.*.verdict.wanted: string
+  .gates.*.verdict.well: boolean
+  .lastAt: string
+  .next: array
+  .next[]: string
+  .plan: <plan>
+  .progress: string
+  .rollings: object
+  .rollings.*: object
+  .rollings.*.choices: array
+  .rollings.*.choices[]: object
+  .rollings.*.choices[].because: string
+  .rollings.*.choices[].node: string
+  .rollings.*.lanes: object
+  .rollings.*.lanes.*: object
+  .rollings.*.lanes.*.because: string
+  .rollings.*.lanes.*.is: '"finished" | "stopped" | "under-way" | "waiting"'
+  .rollings.*.lanes.*.stop: <stop>
+  .run: string
+  .startedAt: string
+  .status: object
+  .status.by: string
+  .status.is: '"abandoned" | "failed" | "finished" | "paused" | "running"'
+  .status.reason: string
+  .status.stop: <stop>
+  .steps: object
+  .steps.*: object
+  .steps.*.attempt: number
+  .steps.*.by: string
+  .steps.*.error: string
+  .steps.*.evidence: string
+  .steps.*.found: '"absent" | "in-place"'
+  .steps.*.is: '"failed" | "finished" | "in-doubt" | "not-started" | "resolved-not-done" | "started"'
+  .steps.*.reason: string
+  .steps.*.repairs: boolean
+status:
+  .: object
+  .agents: object
+  .agents.isDown: boolean
+  .agents.last: object
+  .agents.last.at: string
+  .agents.last.value: object
+  .agents.last.value.active: number
+  .agents.last.value.deactivated: array
+  .agents.last.value.deactivated[]: object
+  .agents.last.value.deactivated[].name: string
+  .agents.last.value.deactivated[].standing: '"active" | "deactivated" | "drained" | "draining" | "not active"'
+  .agents.last.value.inactive: array
+  .agents.last.value.inactive[]: string
+  .agents.last.value.mesos: object
+  .agents.last.value.mesos.*: number
+  .agents.last.value.refused: array
+  .agents.last.value.refused[]: string
+  .agents.last.value.unreachable: array
+  .agents.last.value.unreachable[]: object
+  .agents.last.value.unreachable[].deactivated: boolean
+  .agents.last.value.unreachable[].host: object
+  .agents.last.value.unreachable[].host.address: string
+  .agents.last.value.unreachable[].host.node: string
+  .agents.last.value.unreachable[].host.unknown: string
+  .agents.last.value.unreachable[].id: string
+  .agents.last.value.unreachable[].newId: string
+  .agents.last.value.unreachable[].since: string
+  .agents.last.value.used: object
+  .agents.last.value.used.cpus: number
+  .agents.last.value.used.disk: number
+  .agents.last.value.used.memory: number
+  .agents.trouble: string
+  .agents.value: object
+  .agents.value.active: number
+  .agents.value.deactivated: array
+  .agents.value.deactivated[]: object
+  .agents.value.deactivated[].name: string
+  .agents.value.deactivated[].standing: '"active" | "deactivated" | "drained" | "draining" | "not active"'
+  .agents.value.inactive: array
+  .agents.value.inactive[]: string
+  .agents.value.mesos: object
+  .agents.value.mesos.*: number
+  .agents.value.refused: array
+  .agents.value.refused[]: string
+  .agents.value.unreachable: array
+  .agents.value.unreachable[]: object
+  .agents.value.unreachable[].deactivated: boolean
+  .agents.value.unreachable[].host: object
+  .agents.value.unreachable[].host.address: string
+  .agents.value.unreachable[].host.node: string
+  .agents.value.unreachable[].host.unknown: string
+  .agents.value.unreachable[].id: string
+  .agents.value.unreachable[].newId: string
+  .agents.value.unreachable[].since: string
+  .agents.value.used: object
+  .agents.value.used.cpus: number
+  .agents.value.used.disk: number
+  .agents.value.used.memory: number
+  .apps: object
+  .apps.isDown: boolean
+  .apps.last: object
+  .apps.last.at: string
+  .apps.last.value: object
+  .apps.last.value.all: number
+  .apps.last.value.deploying: object
+  .apps.last.value.deploying.apps: array
+  .apps.last.value.deploying.apps[]: string
+  .apps.last.value.deploying.deployments: number
+  .apps.last.value.pods: number
+  .apps.last.value.unhealthy: array
+  .apps.last.value.unhealthy[]: string
+  .apps.trouble: string
+  .apps.value: object
+  .apps.value.all: number
+  .apps.value.deploying: object
+  .apps.value.deploying.apps: array
+  .apps.value.deploying.apps[]: string
+  .apps.value.deploying.deployments: number
+  .apps.value.notWell: array
+  .apps.value.notWell[]: string
+  .apps.value.pods: number
+  .apps.value.unhealthy: array
+  .apps.value.unhealthy[]: string
+  .backup: object
+  .backup.isDown: boolean
+  .backup.last: object
+  .backup.last.at: string
+  .backup.last.value: object
+  .backup.last.value.apps: null | object
+  .backup.last.value.apps.backup: string
+  .backup.last.value.apps.count: number
+  .backup.last.value.newest: null | object
+  .backup.last.value.newest.backup: string
+  .backup.last.value.newest.finished: string
+  .backup.last.value.newest.host: string
+  .backup.last.value.newest.isOutdated: boolean
+  .backup.last.value.newest.limits: array
+  .backup.last.value.newest.limits[]: string
+  .backup.last.value.passedOver: array
+  .backup.last.value.passedOver[]: object
+  .backup.last.value.passedOver[].backup: string
+  .backup.last.value.passedOver[].why: string
+  .backup.trouble: string
+  .backup.value: object
+  .backup.value.apps: null | object
+  .backup.value.apps.backup: string
+  .backup.value.apps.count: number
+  .backup.value.backup: string
+  .backup.value.finished: string
+  .backup.value.newest: null | object
+  .backup.value.newest.backup: string
+  .backup.value.newest.finished: string
+  .backup.value.newest.host: string
+  .backup.value.newest.isOutdated: boolean
+  .backup.value.newest.limits: array
+  .backup.value.newest.limits[]: string
+  .backup.value.passedOver: array
+  .backup.value.passedOverCount: number
+  .backup.value.passedOver[]: object
+  .backup.value.passedOver[].backup: string
+  .backup.value.passedOver[].why: string
+  .checks: object
+  .checks.isDown: boolean
+  .checks.last: object
+  .checks.last.at: string
+  .checks.last.value: object
+  .checks.last.value.all: number
+  .checks.last.value.at: string
+  .checks.last.value.failed: array
+  .checks.last.value.failed[]: object
+  .checks.last.value.failed[].id: string
+  .checks.last.value.failed[].saw: string
+  .checks.last.value.failed[].unknown: boolean
+  .checks.trouble: string
+  .checks.value: object
+  .checks.value.all: number
+  .checks.value.at: string
+  .checks.value.failed: array
+  .checks.value.failed[]: object
+  .checks.value.failed[].id: string
+  .checks.value.failed[].saw: string
+  .checks.value.failed[].unknown: boolean
+  .claim: object
+  .claim.isDown: boolean
+  .claim.last: object
+  .claim.last.at: string
+  .claim.last.value: null | string
+  .claim.trouble: string
+  .claim.value: null | string
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .lock: object
+  .lock.isDown: boolean
+  .lock.last: object
+  .lock.last.at: string
+  .lock.last.value: null | string
+  .lock.trouble: string
+  .lock.value: null | string
+  .lostLogs: array
+  .lostLogs[]: string
+  .masters: array
+  .masters[]: object
+  .masters[].address: string
+  .masters[].leads: array
+  .masters[].leads[]: '"marathon" | "mesos" | "zookeeper"'
+  .masters[].marathon: object
+  .masters[].marathon.isDown: boolean
+  .masters[].marathon.last: object
+  .masters[].marathon.last.at: string
+  .masters[].marathon.last.value: string
+  .masters[].marathon.trouble: string
+  .masters[].marathon.value: string
+  .masters[].mesos: object
+  .masters[].mesos.isDown: boolean
+  .masters[].mesos.last: object
+  .masters[].mesos.last.at: string
+  .masters[].mesos.last.value: string
+  .masters[].mesos.trouble: string
+  .masters[].mesos.value: string
+  .masters[].mesos.was: string
+  .masters[].name: string
+  .masters[].version: object
+  .masters[].version.isDown: boolean
+  .masters[].version.last: object
+  .masters[].version.last.at: string
+  .masters[].version.last.value: string
+  .masters[].version.trouble: string
+  .masters[].version.value: string
+  .masters[].zookeeper: object
+  .masters[].zookeeper.isDown: boolean
+  .masters[].zookeeper.last: object
+  .masters[].zookeeper.last.at: string
+  .masters[].zookeeper.last.value: string
+  .masters[].zookeeper.trouble: string
+  .masters[].zookeeper.value: string
+  .next: array
+  .next[]: string
+  .nightly: object
+  .nightly.isDown: boolean
+  .nightly.last: object
+  .nightly.last.at: string
+  .nightly.last.value: null | object
+  .nightly.last.value.cron: string
+  .nightly.last.value.problems: array
+  .nightly.last.value.problems[]: string
+  .nightly.trouble: string
+  .nightly.value: null | object
+  .nightly.value.cron: string
+  .nightly.value.problems: array
+  .nightly.value.problems[]: string
+support:
+  .: object
+  .file: string
+upgrade:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+webhook:
+  .: object
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .code: '"BUG" | "CHECK_FAILED" | "DONE" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+  .ended: string
+  .event: '"failure" | "skipped" | "start" | "success" | string'
+  .exit: number
+  .format: number
+  .host: string
+  .newestGood: null | object
+  .newestGood.backup: string
+  .newestGood.bytes: number
+  .newestGood.finished: string
+  .newestGood.level: '"decoded" | "stored"'
+  .newestGood.objects: number
+  .newestGood.started: string
+  .next: array
+  .next[]: string
+  .previous: object
+  .previous.ended: string
+  .previous.exit: number
+  .previous.started: string
+  .seconds: number
+  .started: string
+  .state: string
+  .text: string
+  .was: string
+  .what: string
