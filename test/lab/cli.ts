@@ -4,21 +4,23 @@ import { faultsByName } from './faults.ts'
 import { ensureImage } from './image.ts'
 import { attach, type Lab, labUp } from './lab.ts'
 import { defaultDirectory } from './paths.ts'
+import { ensureRealMesos } from './real-mesos/install.ts'
 import { labUnavailable } from './requirements.ts'
 import { sayOnStderr } from './say.ts'
 import { down } from './start-supervisor.ts'
+import { type MesosKind, mesosKinds } from './topology.ts'
 import { ensureZookeeper } from './zookeeper-of-dcos.ts'
 
 const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debian, root).
 
-  npm run lab -- up [--masters 3] [--agents 3] [--version 2.1.1] [--no-s3]
+  npm run lab -- up [--masters 3] [--agents 3] [--version 2.1.1] [--no-s3] [--mesos real]
   npm run lab -- exec -- COMMAND…          on the operator's workstation: this machine's files, the lab's network
   npm run lab -- ssh NODE [-- COMMAND…]    into a node, as the operator would
   npm run lab -- fault NAME NODE [on|off]
   npm run lab -- status [--json]
   npm run lab -- logs NODE [--unit UNIT]
   npm run lab -- down
-  npm run lab -- image                     only build the image of the nodes
+  npm run lab -- image [--mesos real]      only build and install what the nodes need
 
 Everywhere: --dir DIRECTORY, where the lab lives (${defaultDirectory}).
 
@@ -48,6 +50,7 @@ async function run(): Promise<number> {
       agents: { type: 'string', default: '3' },
       version: { type: 'string', default: '2.1.1' },
       'no-s3': { type: 'boolean', default: false },
+      mesos: { type: 'string', default: 'simulated' },
       json: { type: 'boolean', default: false },
       unit: { type: 'string' },
       help: { type: 'boolean', default: false },
@@ -61,7 +64,13 @@ async function run(): Promise<number> {
   switch (verb) {
     case 'up': {
       const numbers = { masters: Number(values.masters), agents: Number(values.agents) }
-      const lab = await labUp({ ...numbers, version: values.version, s3: !values['no-s3'], dir: values.dir })
+      const lab = await labUp({
+        ...numbers,
+        mesos: wantMesos(values.mesos),
+        version: values.version,
+        s3: !values['no-s3'],
+        dir: values.dir,
+      })
       process.stdout.write(`The lab is up: ${lab.paths.description}\n`)
       return 0
     }
@@ -83,6 +92,7 @@ async function run(): Promise<number> {
       if (why !== undefined) throw new Error(`No image can be built here: ${why}.`)
       process.stdout.write(`${ensureImage(sayOnStderr)}\n`)
       ensureZookeeper(sayOnStderr)
+      if (wantMesos(values.mesos) === 'real') ensureRealMesos(sayOnStderr)
       return 0
     }
     default:
@@ -141,6 +151,12 @@ function wantLab(dir: string): Lab {
   const lab = attach(dir)
   if (!lab) throw new Error(`No lab runs in ${dir}. Start one: npm run lab -- up`)
   return lab
+}
+
+function wantMesos(word: string): MesosKind {
+  const kind = mesosKinds.find(each => each === word)
+  if (kind === undefined) throw new Usage(`--mesos is ${mesosKinds.join(' or ')}, not '${word}'.`)
+  return kind
 }
 
 function wantWord(words: readonly string[], what: string): string {

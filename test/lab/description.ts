@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import type { LabPaths } from './paths.ts'
+import { mesosKinds } from './topology.ts'
 
 const descriptionSchema = z.object({
   clusterName: z.string(),
@@ -12,6 +13,8 @@ const descriptionSchema = z.object({
   supervisor: z.number().int().positive(),
   /** Nodes are folders on loopback addresses (light/), not containers. */
   light: z.boolean(),
+  /** Simulated unless said. */
+  mesos: z.enum(mesosKinds).optional(),
   operatorAddress: z.string(),
   nodes: z.array(z.object({ name: z.string(), role: z.enum(['master', 'agent']), address: z.string() })),
   ssh: z.object({

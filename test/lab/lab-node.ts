@@ -29,10 +29,13 @@ export class LabNode {
   readonly #directory: string
   readonly #console: string
   readonly #cgroup: string
+  readonly #shared: readonly string[]
   #container: ChildProcess | undefined
   #comesBack = false
 
-  constructor(spec: NodeSpec, paths: LabPaths) {
+  /** `shared`: more folders of this machine that the node can read, as `HERE:THERE`. */
+  constructor(spec: NodeSpec, paths: LabPaths, shared: readonly string[]) {
+    this.#shared = shared
     this.spec = spec
     this.#directory = join(paths.nodes, spec.name)
     this.root = join(this.#directory, 'root')
@@ -99,6 +102,7 @@ export class LabNode {
       '--capability=CAP_NET_ADMIN,CAP_NET_RAW,CAP_SYS_PTRACE',
       `--bind-ro=${join(repository, 'node_modules/node/bin/node')}:/opt/lab/bin/node`,
       `--bind=${compileCache}:${compileCacheOfNode}`,
+      ...this.#shared.map(folders => `--bind-ro=${folders}`),
       // Not its mounts: under the repository lie, by default, the mounted disks of all nodes.
       `--bind-ro=${repository}:/opt/lab/repo:norbind`,
     ]

@@ -4,6 +4,7 @@ import { type Argv, command, type Ended } from './command.ts'
 import { type LabDescription, readDescription } from './description.ts'
 import { defaultDirectory, type LabPaths, labPaths } from './paths.ts'
 import { type Say, sayOnStderr } from './say.ts'
+import { needsSimulatedMesos } from './services/faults.ts'
 import { down, supervisorOf, up } from './start-supervisor.ts'
 import type { LabSpec } from './topology.ts'
 import { ask, endedSchema, type LabStatus, statusSchema } from './wire.ts'
@@ -34,10 +35,11 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     agents = 3,
     version = '2.1.1',
     light = false,
+    mesos = process.env.LAB_MESOS === 'real' && !light ? 'real' : 'simulated',
     dir = defaultDirectory,
     say = sayOnStderr,
   } = options
-  const spec = { masters, agents, version, s3: options.s3 ?? !light, light }
+  const spec = { masters, agents, version, s3: options.s3 ?? !light, light, mesos }
   const running = options.reuse ? attach(dir) : undefined
   if (running?.matches(spec)) return running
   await up(dir, spec, say)
@@ -63,13 +65,14 @@ export class Lab {
     this.description = description
   }
 
-  matches({ masters, agents, version, s3, light = false }: LabSpec): boolean {
+  matches({ masters, agents, version, s3, mesos, light = false }: LabSpec): boolean {
     const { nodes, ...own } = this.description
     const count = (role: 'master' | 'agent') => nodes.filter(node => node.role === role).length
     return (
       count('master') === masters &&
       count('agent') === agents &&
       own.version === version &&
+      (own.mesos ?? 'simulated') === mesos &&
       own.light === light &&
       (own.s3 !== null) === s3
     )
@@ -121,6 +124,8 @@ export class Lab {
 
   /** Ends when the fault is there (or gone): a node that boots answers on ssh by then. */
   async fault(fault: string, node: string, state: 'on' | 'off' = 'on'): Promise<void> {
+    if (this.description.mesos === 'real' && needsSimulatedMesos(fault))
+      throw new Error(`The fault '${fault}' needs the simulated Mesos, and this lab has the real one.`)
     await ask(this.paths.socket, { ask: 'fault', fault, node, on: state === 'on' }, { seconds: faultSeconds })
   }
 

@@ -8,6 +8,7 @@ import { until } from './deadline.ts'
 import { ensureImage } from './image.ts'
 import { endLight, lightWrapper } from './light/wrapper.ts'
 import { type LabPaths, labPaths } from './paths.ts'
+import { ensureRealMesos } from './real-mesos/install.ts'
 import { labUnavailable, raiseInotifyLimit } from './requirements.ts'
 import type { Say } from './say.ts'
 import { type LabSpec, nodesOf } from './topology.ts'
@@ -59,6 +60,8 @@ function prepareForContainers(spec: LabSpec, say: Say): string {
   const why = labUnavailable(spec)
   if (why !== undefined) throw new Error(`No lab can run here: ${why}.`)
   raiseInotifyLimit(say)
+  if (spec.mesos === 'real') ensureRealMesos(say)
+  say(`Mesos is ${spec.mesos}`)
   return ensureImage(say)
 }
 

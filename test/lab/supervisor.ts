@@ -11,10 +11,12 @@ import { LabNode } from './lab-node.ts'
 import { makeBridge } from './network.ts'
 import { ensureKeys, hostFiles, type NodeFile } from './node-files.ts'
 import { type LabPaths, labPaths } from './paths.ts'
+import { realMesosOfNode } from './real-mesos/drop-in.ts'
+import { realMesosFolder } from './real-mesos/install.ts'
 import { startS3 } from './s3.ts'
 import type { Say } from './say.ts'
 import { nodeFiles, type NodeSpec as ServicesSpec } from './services/install.ts'
-import { bootstrapUrl, clusterName, nodesOf, operatorAddress } from './topology.ts'
+import { bootstrapUrl, clusterName, mesosKinds, nodesOf, operatorAddress } from './topology.ts'
 import { type LabStatus, listen, type Request } from './wire.ts'
 
 const orderSchema = z.object({
@@ -22,6 +24,7 @@ const orderSchema = z.object({
   agents: z.number(),
   version: z.string(),
   s3: z.boolean(),
+  mesos: z.enum(mesosKinds),
   image: z.string(),
 })
 type Order = z.infer<typeof orderSchema>
@@ -57,7 +60,8 @@ class Supervisor {
   constructor(order: Order, paths: LabPaths) {
     this.#order = order
     this.#paths = paths
-    this.#nodes = nodesOf(order).map(spec => new LabNode(spec, paths))
+    const shared = order.mesos === 'real' ? [`${realMesosFolder}:${realMesosOfNode}`] : []
+    this.#nodes = nodesOf(order).map(spec => new LabNode(spec, paths, shared))
     this.#s3 = order.s3 ? 'starting' : 'none'
     this.#ready = this.#start()
     // Whoever asks for `ready` gets the error; until somebody asks, the lab stays to be asked.
@@ -97,6 +101,7 @@ class Supervisor {
       masters: nodes.filter(({ role }) => role === 'master'),
       agents: nodes.filter(({ role }) => role === 'agent'),
       version: this.#order.version,
+      mesos: this.#order.mesos,
       clusterId: this.#clusterId,
       bootstrapUrl,
     }
@@ -121,6 +126,7 @@ class Supervisor {
       version: this.#order.version,
       supervisor: Number(readFileSync(this.#paths.pid, 'utf8')),
       light: false,
+      mesos: this.#order.mesos,
       operatorAddress,
       nodes: this.#nodes.map(({ spec }) => spec),
       ssh: sshAccess(this.#paths),

@@ -1,5 +1,8 @@
 // Which hosts a lab has, how they are called and where they are.
 
+export const mesosKinds = ['simulated', 'real'] as const
+export type MesosKind = (typeof mesosKinds)[number]
+
 export interface LabSpec {
   readonly masters: number
   readonly agents: number
@@ -9,6 +12,7 @@ export interface LabSpec {
   readonly s3: boolean
   /** Nodes as folders on loopback addresses, for machines that allow no containers. */
   readonly light?: boolean
+  readonly mesos: MesosKind
 }
 
 export interface NodeSpec {

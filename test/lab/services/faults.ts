@@ -26,6 +26,16 @@ export const serviceFaults: readonly { name: string; says: string }[] = Object.e
   says,
 }))
 
+const ofMesos: readonly ServiceFault[] = [
+  'registrar-does-not-recover',
+  'agent-does-not-re-register',
+  'tasks-do-not-end',
+  'html',
+  'unauthorized',
+]
+
+export const needsSimulatedMesos = (name: string): boolean => ofMesos.some(fault => fault === name)
+
 /** Where the file of a fault lies under the node's root. */
 export const faultsFolder = 'var/lib/lab/faults'
 

@@ -1,5 +1,7 @@
 // What a node of the lab holds before its first boot: an installed DC/OS of simulated packages, and its units.
 import { fileURLToPath } from 'node:url'
+import { realMesosDropIn } from '../real-mesos/drop-in.ts'
+import type { MesosKind } from '../topology.ts'
 import { labTiming, type NodeConfig, type NodeName, type Timing } from './node-config.ts'
 import { type Package, packagesOf } from './packages.ts'
 import { agentSettingsFile, dcosDownload, dcosSetup, dcosTarget } from './units.ts'
@@ -15,6 +17,8 @@ export type NodeSpec = {
   readonly version: string
   readonly clusterId: string
   readonly bootstrapUrl: string
+  /** Simulated unless said. */
+  readonly mesos?: MesosKind
   /** Time-outs that differ from the lab's. */
   readonly timing?: Partial<Timing>
   /** Folder that stands for `/`, where the services run without a node of their own. */
@@ -100,11 +104,13 @@ function identity(spec: NodeSpec, packages: readonly Package[], role: string): r
     agents,
     clusterId,
     bootstrapUrl,
+    mesos: spec.mesos ?? 'simulated',
     root: spec.root ?? '/',
     timing: { ...labTiming, ...spec.timing },
   }
   return [
     { path: '/etc/lab/node.json', content: `${JSON.stringify(config, null, 2)}\n` },
+    ...(config.mesos === 'real' ? [realMesosDropIn(config)] : []),
     { path: '/etc/lab/address', content: `${address}\n` },
     ...[role, ...cloudRoles(spec)].map(each => ({ path: `/etc/mesosphere/roles/${each}`, content: '' })),
     { path: '/etc/mesosphere/setup-flags/repository-url', content: `${bootstrapUrl}\n` },

@@ -1,4 +1,5 @@
 // Simulated Marathon (unit dcos-marathon, port 8080): elected in the real ZooKeeper, keeps its apps' instances on the agents.
+import { Scheduler } from '../real-mesos/scheduler.ts'
 import { faultIsOn } from './faults.ts'
 import { type Answer, json, plain, type Request, serve, unauthorized } from './http.ts'
 import { isObject, type Json, parseJson, textAt } from './json.ts'
@@ -23,7 +24,7 @@ const startTime = Date.now() / 1000
 let leaderSince: number | undefined
 let state: MarathonState | undefined
 let frameworkId = ''
-let link: Link | undefined
+let link: Link | Scheduler | undefined
 
 const latch = new LeaderLatch({
   servers: config.masters.map(master => `${master.address}:2181`),
@@ -70,14 +71,18 @@ async function subscribe(session: ZookeeperSession): Promise<void> {
   const found = first === undefined ? undefined : parseJson(await session.read(`/mesos/${first}`))
   const master = isObject(found) ? textAt(found, 'hostname') : ''
   if (master === '') return
-  const made: Link = await dial({ address: master, port: 5050, path: '/lab/framework', from: address }, 2_000, {
-    message: line => {
+  const listener = {
+    message: (line: Json) => {
       receive(session, messageOf<ToFramework>(line)).catch((error: unknown) => console.error(error))
     },
     close: () => {
       if (made === link) link = undefined
     },
-  })
+  }
+  const made: Link | Scheduler =
+    config.mesos === 'real'
+      ? new Scheduler(master, listener)
+      : await dial({ address: master, port: 5050, path: '/lab/framework', from: address }, 2_000, listener)
   link = made
   const webuiUrl = `http://${self}`
   made.send({ kind: 'subscribe', id: frameworkId, name: 'marathon', role: 'slave_public', hostname: address, webuiUrl })

@@ -1,6 +1,7 @@
 // What a simulated service knows of its node: one JSON file, written when the node is made.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { MesosKind } from '../topology.ts'
 
 export type NodeName = { readonly name: string; readonly address: string }
 
@@ -44,6 +45,7 @@ export type NodeConfig = {
   /** Folder that stands for `/`; '/' on a real node. */
   readonly root: string
   readonly timing: Timing
+  readonly mesos: MesosKind
 }
 
 /** Reads the file named by LAB_NODE, else /etc/lab/node.json. Throws when it is missing or not JSON. */

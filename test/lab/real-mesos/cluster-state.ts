@@ -1,0 +1,38 @@
+// Reads a framework's tasks from a real master's /state, in the form that the simulated Marathon knows.
+import { type Json, listAt, numberAt, objectAt, textAt } from '../services/json.ts'
+import type { Task } from '../services/mesos-model.ts'
+import { idAt } from './http-api.ts'
+
+/** Those that run or are unreachable. */
+export function tasksIn(state: Json, frameworkId: string): readonly Task[] {
+  const framework = listAt(state, 'frameworks').find(each => textAt(each, 'id') === frameworkId)
+  const agents = listAt(state, 'slaves')
+  return [...listAt(framework, 'tasks'), ...listAt(framework, 'unreachable_tasks')].flatMap(
+    task => taskOf(task, agents) ?? [],
+  )
+}
+
+function taskOf(task: Json, agents: readonly Json[]): Task | undefined {
+  const state = textAt(task, 'state')
+  if (state !== 'TASK_RUNNING' && state !== 'TASK_UNREACHABLE') return undefined
+  const agentId = textAt(task, 'slave_id')
+  const agent = agents.find(each => textAt(each, 'id') === agentId)
+  const statuses = listAt(task, 'statuses')
+  const container = objectAt(statuses.at(-1), 'container_status')
+  return {
+    id: textAt(task, 'id'),
+    name: textAt(task, 'name'),
+    frameworkId: textAt(task, 'framework_id'),
+    agentId,
+    state,
+    cpus: numberAt(objectAt(task, 'resources'), 'cpus'),
+    mem: numberAt(objectAt(task, 'resources'), 'mem'),
+    role: textAt(task, 'role'),
+    containerId: idAt(container, 'container_id'),
+    startingAt: numberAt(statuses[0], 'timestamp'),
+    runningAt: numberAt(statuses.at(-1), 'timestamp'),
+    executorPid: numberAt(container, 'executor_pid'),
+    statusUuid: '',
+    address: textAt(agent, 'hostname'),
+  }
+}

@@ -1,0 +1,52 @@
+// Makes a node's Mesos unit start the real program. A drop-in outlives upgrades.
+import type { NodeFile } from '../node-files.ts'
+import { type JsonObject, textAt } from '../services/json.ts'
+import { masterFlags } from '../services/mesos-flags.ts'
+import type { NodeConfig } from '../services/node-config.ts'
+
+/** Where nodes have the installed Mesos. */
+export const realMesosOfNode = '/opt/lab/mesos'
+
+const ofMaster = (config: NodeConfig): JsonObject => ({
+  ...masterFlags(config),
+  // Mesos refuses less.
+  agent_reregister_timeout: '10mins',
+})
+
+const ofAgent = (config: NodeConfig): JsonObject => ({
+  ip: config.address,
+  port: '5051',
+  hostname_lookup: 'false',
+  master: textAt(masterFlags(config), 'zk'),
+  zk_session_timeout: textAt(masterFlags(config), 'zk_session_timeout'),
+  resources: 'cpus:4;mem:2048;disk:4096;ports:[31000-31999]',
+  reconfiguration_policy: 'additive',
+  runtime_dir: '/run/mesos',
+  // Executors that are slower to come back are killed. The usual 2 s are too few on a busy machine.
+  executor_reregistration_timeout: '5secs',
+  launcher_dir: '/opt/lab/repo/test/lab/real-mesos/launchers',
+  // Mesos 1.11 does not know cgroup v2.
+  launcher: 'posix',
+  isolation: 'posix/cpu,posix/mem',
+  systemd_enable_support: 'false',
+})
+
+/** The unit's environment files win over these flags, so work directories and attributes are set as on DC/OS. */
+export function realMesosDropIn(config: NodeConfig): NodeFile {
+  const isMaster = config.role === 'master'
+  const flags = Object.entries(isMaster ? ofMaster(config) : ofAgent(config))
+  const lines = [
+    '[Unit]',
+    `Description=Apache Mesos ${config.role}`,
+    '[Service]',
+    ...flags.map(([name, value]) => `Environment=MESOS_${name.toUpperCase()}=${value}`.replaceAll('%', '%%')),
+    // Tasks outlive their agent. On DC/OS, they run in a slice of their own.
+    'KillMode=process',
+    'ExecStart=',
+    `ExecStart=${realMesosOfNode}/bin/mesos ${config.role}`,
+  ]
+  return {
+    path: `/etc/systemd/system/dcos-mesos-${isMaster ? 'master' : 'slave'}.service.d/real-mesos.conf`,
+    content: `${lines.join('\n')}\n`,
+  }
+}

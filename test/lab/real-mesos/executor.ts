@@ -1,0 +1,72 @@
+// Simulated mesos-executor: runs one shell command for a real agent, and outlives that agent's restarts.
+import { spawn } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type Json, type JsonObject, objectAt, textAt } from '../services/json.ts'
+import { call, eventsIn } from './http-api.ts'
+
+const {
+  MESOS_AGENT_ENDPOINT: agent,
+  MESOS_FRAMEWORK_ID: framework = '',
+  MESOS_EXECUTOR_ID: executor = '',
+} = process.env
+
+const send = (body: JsonObject) =>
+  call(`http://${agent}/api/v1/executor`, {
+    framework_id: { value: framework },
+    executor_id: { value: executor },
+    ...body,
+  })
+
+/** By their uuid. They are sent again with each subscription. */
+const unacknowledged = new Map<string, JsonObject>()
+let kill = (): void => process.exit()
+
+async function report(task: JsonObject, state: string): Promise<void> {
+  // An agent drops updates whose uuid is not of version 4, and crashes at its next start.
+  const uuid = Buffer.from(randomUUID().replaceAll('-', ''), 'hex').toString('base64')
+  const status = {
+    task_id: objectAt(task, 'task_id'),
+    state,
+    uuid,
+    source: 'SOURCE_EXECUTOR',
+    timestamp: Date.now() / 1000,
+  }
+  unacknowledged.set(uuid, { status })
+  await send({ type: 'UPDATE', update: { status } }).catch(console.error)
+}
+
+async function run(task: JsonObject): Promise<never> {
+  const child = spawn('/bin/sh', ['-c', textAt(objectAt(task, 'command'), 'value')], { stdio: 'inherit' })
+  const ended = once(child, 'exit')
+  kill = () => void child.kill()
+  await report(task, 'TASK_STARTING')
+  await report(task, 'TASK_RUNNING')
+  await ended
+  const byItself = child.exitCode === 0 ? 'TASK_FINISHED' : 'TASK_FAILED'
+  await report(task, child.killed ? 'TASK_KILLED' : byItself)
+  while (unacknowledged.size > 0) await sleep(100)
+  process.exit()
+}
+
+function receive(event: Json): void {
+  const type = textAt(event, 'type')
+  if (type === 'LAUNCH') void run(objectAt(objectAt(event, 'launch'), 'task'))
+  if (type === 'KILL' || type === 'SHUTDOWN') kill()
+  if (type === 'SHUTDOWN') setTimeout(() => process.exit(), 1000)
+  if (type === 'ACKNOWLEDGED') unacknowledged.delete(textAt(objectAt(event, 'acknowledged'), 'uuid'))
+}
+
+for (;;) {
+  try {
+    const events = await send({
+      type: 'SUBSCRIBE',
+      subscribe: { unacknowledged_updates: [...unacknowledged.values()] },
+    })
+    for await (const event of eventsIn(events)) receive(event)
+  } catch (error) {
+    console.error(`not subscribed: ${error}`)
+  }
+  await sleep(500)
+}
