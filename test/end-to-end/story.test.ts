@@ -6,17 +6,18 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
 import { agentsOf, appsOf, mastersOf, onNode, swapTakes, versionOn } from './lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from './operator.ts'
 
-describe('on a new cluster', unless(labUnavailable()), () => {
+describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-story-'))
   let lab: Lab
   let operator: Operator
 
   beforeAll(async () => {
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2 })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, mesos: bestMesos() })
     operator = operatorOf(lab)
     swapTakes(lab, 1, [...mastersOf(lab), ...agentsOf(lab)])
   })
@@ -40,15 +41,17 @@ describe('on a new cluster', unless(labUnavailable()), () => {
     const login = ['--user', ssh.user, '--identity', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
     const found = join(folder, 'found.yaml')
 
-    await until('a master answers', 60, async () => {
-      const address = nodes[0]?.address ?? ''
-      return (await operator.dcosctl(['init', '--master', address, ...login, '--config', found])).exit === 0
+    await until('the apps run', 120, async () => {
+      const apps = await appsOf(lab).catch(() => [])
+      return apps.length > 0 && apps.every(({ tasks, instances }) => tasks.length === instances)
     })
+    await untilWell(operator)
+
+    await dcosctl('init', '--master', nodes[0]?.address ?? '', ...login, '--config', found)
 
     const file: { masters: unknown[]; nodes: object } = parse(readFileSync(found, 'utf8'))
     expect(file.masters).toHaveLength(3)
     expect(Object.keys(file.nodes)).toHaveLength(2)
-    await untilWell(operator)
   })
 
   test('a backup is taken, verified, and a real ZooKeeper starts from it', async () => {
@@ -72,7 +75,23 @@ describe('on a new cluster', unless(labUnavailable()), () => {
     expect(await apps()).toEqual(before)
   })
 
+  test('the replicated logs are restored, and every task is kept', async () => {
+    const before = await appsOf(lab)
+
+    await dcosctl('restore', 'latest', '--only', 'replicated-log', ...yes)
+
+    await expect.poll(() => appsOf(lab), { timeout: 60_000, interval: 1000 }).toEqual(before)
+  })
+
+  const taskProcesses = async () => {
+    const ofAgents = agentsOf(lab).map(agent => onNode(lab, agent, 'pgrep -xf "sleep infinity" || true'))
+    return (await Promise.all(ofAgents)).flatMap(pids => pids.split('\n').slice(0, -1))
+  }
+  let processesBefore: readonly string[] = []
+
   test('a master and an agent are restarted', async () => {
+    processesBefore = await taskProcesses()
+
     await dcosctl('node', 'restart', 'm1', 'a1', '--reason', 'a test', ...yes)
   })
 
@@ -82,5 +101,10 @@ describe('on a new cluster', unless(labUnavailable()), () => {
     const nodes = [...mastersOf(lab), ...agentsOf(lab)]
     expect(await Promise.all(nodes.map(node => versionOn(lab, node)))).toEqual(nodes.map(() => '2.2.1'))
     await dcosctl('check')
+  })
+
+  test('the processes of all tasks outlived the restart and the upgrade', unless(realMesosMissing()), async () => {
+    expect(processesBefore).toHaveLength(4)
+    expect(await taskProcesses()).toEqual(processesBefore)
   })
 })
