@@ -39,7 +39,8 @@ const shortestPause = 0.1
 export interface Countdown {
   /** `undefined` if aborted meanwhile. Throws what the question throws, or `NoAnswer`. */
   ask<T>(question: (signal: AbortSignal) => Promise<T>): Promise<{ got: T } | undefined>
-  wait(): Promise<void>
+  /** Until the next question, or for so many milliseconds if that is sooner. */
+  wait(atMost?: number): Promise<void>
   secondsLeft(): number
   /** Whether the time is up, after enough questions. */
   isOver(): boolean
@@ -74,9 +75,9 @@ export function startCountdown({ within, every, steady }: TimeLimit, clock: Cloc
         over.abort()
       }
     },
-    async wait() {
+    async wait(atMost = pauseLength) {
       const begun = clock.monotonic()
-      await pause(clock, pauseLength, stopping)
+      await pause(clock, Math.min(pauseLength, Math.max(atMost, shortestPause * 1000)), stopping)
       used += Math.min(pauseLength, clock.monotonic() - begun)
     },
     secondsLeft: () => Math.round(left() / 1000),

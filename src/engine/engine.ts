@@ -7,7 +7,7 @@ import { ambiguousIds, visitPlan } from './plan-parts.ts'
 import type { Ports } from './ports.ts'
 import { firstStage, partsLeft } from './resume-point.ts'
 import { runRolling } from './rolling.ts'
-import { closeIfOpen, runPart } from './sequence.ts'
+import { closeIfOpen, runPart, withGatesTogether } from './sequence.ts'
 import { initialState, inPlan, type RunState } from './state.ts'
 import { lookAt } from './step.ts'
 
@@ -57,7 +57,7 @@ function driver({ by, hold }: Ports) {
 async function goThrough(drive: Drive): Promise<RunOutcome> {
   const { plan } = drive.state
   for (const stage of plan.stages.slice(firstStage(plan, drive)))
-    for (const part of partsLeft(stage.parts, drive)) {
+    for (const part of withGatesTogether(partsLeft(stage.parts, drive))) {
       const stop = await (part.kind === 'rolling' ? runRolling(drive, part) : runPart(drive, part))
       if (stop) return end(drive, stop)
     }

@@ -1,4 +1,4 @@
-// Asks a check until it has been healthy for long enough, or pauses the run.
+// Asks checks until they have been healthy for long enough, or pauses the run.
 import { because, inShort, remedyOf } from '../base/errors.ts'
 import { sayTime } from '../plan/say-time.ts'
 import type { ActionData, CheckData, Gate, PartId, Verdict } from '../plan/types.ts'
@@ -9,40 +9,65 @@ import { stepBehind } from './plan-parts.ts'
 import type { Checker, Ports } from './ports.ts'
 import { inPlan, type RunState } from './state.ts'
 
-/** Returns `undefined` if it passed. Journals what it sees when that changes. */
-export async function askGate(drive: Drive, gate: Gate): Promise<Stop | undefined> {
+interface Asking {
+  readonly gate: Gate
+  readonly countdown: Countdown
+  /** Monotonic milliseconds; undefined unless its last answer was healthy. */
+  wellSince?: number | undefined
+  lastSaw?: string | undefined
+  hasPassed?: boolean
+  isOverridden?: true
+}
+
+/**
+ * Asks in rounds until all are steady at the same time; `undefined` then. A round ends at the first gate that is not
+ * healthy, and the wait counts against that gate's time limit. Journals what it sees when that changes.
+ */
+export async function askGates(drive: Drive, gates: readonly Gate[]): Promise<Stop | undefined> {
   const { clock } = drive.ports
-  const { id: part, patience } = gate
-  const waiting = startCountdown(patience, clock, drive.stopping)
-  let wellSince: number | undefined
-  let lastSaid: string | undefined
-
+  const all = gates.map((gate): Asking => ({ gate, countdown: startCountdown(gate.patience, clock, drive.stopping) }))
+  let [waitingFor] = all
   for (;;) {
-    const before = drive.halted(part)
-    if (before) return before
-    const verdict = await ask(drive, gate, waiting)
-    if (!verdict) return drive.halted(part)
-    drive.tell({ event: 'gate-asked', part, verdict, secondsLeft: waiting.secondsLeft() })
-
-    if (inPlan(drive.state.gates, part).override) {
-      await drive.record({ event: 'gate-passed', part, verdict })
-      return undefined
+    const round = all.filter(({ isOverridden }) => !isOverridden)
+    for (const [at, asking] of round.entries()) {
+      const stop = await askOnce(drive, asking)
+      if (stop) return stop
+      if (asking.isOverridden || asking.wellSince !== undefined) continue
+      // Nobody watches those behind it meanwhile.
+      for (const later of round.slice(at)) Object.assign(later, { wellSince: undefined, hasPassed: false })
+      waitingFor = asking
+      break
     }
-    if (verdict.well) {
-      wellSince ??= clock.monotonic()
-      lastSaid = undefined
-      if (clock.monotonic() - wellSince >= patience.steady * 1000) {
-        await drive.record({ event: 'gate-passed', part, verdict })
-        return undefined
-      }
-    } else {
-      wellSince = undefined
-      if (verdict.saw !== lastSaid) await drive.record({ event: 'gate-unwell', part, verdict })
-      lastSaid = verdict.saw
-      if (waiting.isOver()) return unwell(gate, verdict)
-    }
-    await waiting.wait()
+    const open = all.filter(({ hasPassed }) => !hasPassed)
+    if (open.length === 0) return undefined
+    await waitingFor?.countdown.wait(Math.max(...open.map(asking => untilSteady(asking, clock.monotonic()))))
   }
+}
+
+/** Milliseconds. */
+const untilSteady = ({ gate, wellSince }: Asking, now: number): number =>
+  wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (now - wellSince)
+
+async function askOnce(drive: Drive, asking: Asking): Promise<Stop | undefined> {
+  const { gate, countdown } = asking
+  const part = gate.id
+  const verdict = drive.halted(part) ? undefined : await ask(drive, gate, countdown)
+  if (!verdict) return drive.halted(part)
+  if (verdict.well && asking.hasPassed) return undefined
+  drive.tell({ event: 'gate-asked', part, verdict, secondsLeft: countdown.secondsLeft() })
+
+  const now = drive.ports.clock.monotonic()
+  if (inPlan(drive.state.gates, part).override) asking.isOverridden = true
+  asking.wellSince = verdict.well ? (asking.wellSince ?? now) : undefined
+  asking.hasPassed = asking.isOverridden ?? untilSteady(asking, now) <= 0
+  if (asking.hasPassed) await drive.record({ event: 'gate-passed', part, verdict })
+  if (asking.hasPassed || verdict.well) {
+    asking.lastSaw = undefined
+    return undefined
+  }
+  if (verdict.saw !== asking.lastSaw) await drive.record({ event: 'gate-unwell', part, verdict })
+  asking.lastSaw = verdict.saw
+  return countdown.isOver() ? unwell(gate, verdict) : undefined
 }
 
 async function ask<C extends CheckData>(

@@ -1,28 +1,47 @@
 // Runs parts one after the other. What a during stops is always started again.
 import { because } from '../base/errors.ts'
-import type { During, LanePart } from '../plan/types.ts'
+import type { During, Gate, LanePart, Part } from '../plan/types.ts'
 import { contextOf, type Drive } from './driver.ts'
 import type { Stop } from './events.ts'
-import { askGate } from './gate.ts'
+import { askGates } from './gate.ts'
 import type { StepContext } from './ports.ts'
 import { partsLeft } from './resume-point.ts'
 import { inPlan } from './state.ts'
 import { lookAt, perform, runStep } from './step.ts'
 
 export async function runInOrder(drive: Drive, parts: readonly LanePart[]): Promise<Stop | undefined> {
-  for (const part of partsLeft(parts, drive)) {
+  for (const part of withGatesTogether(partsLeft(parts, drive))) {
     const stop = await runPart(drive, part)
     if (stop) return stop
   }
   return undefined
 }
 
-export function runPart(drive: Drive, part: LanePart): Promise<Stop | undefined> {
+interface Gates {
+  readonly kind: 'gates'
+  readonly gates: Gate[]
+}
+
+/** Gates that follow each other and must stay healthy for a while do so at the same time. */
+export function withGatesTogether<P extends Part>(parts: readonly P[]): readonly (P | Gates)[] {
+  const grouped: (P | Gates)[] = []
+  for (const part of parts) {
+    const last = grouped.at(-1)
+    if (part.kind !== 'gate' || part.patience.steady === 0) grouped.push(part)
+    else if (last?.kind === 'gates') last.gates.push(part)
+    else grouped.push({ kind: 'gates', gates: [part] })
+  }
+  return grouped
+}
+
+export function runPart(drive: Drive, part: LanePart | Gates): Promise<Stop | undefined> {
   switch (part.kind) {
     case 'step':
       return runStep(drive, part)
     case 'gate':
-      return askGate(drive, part)
+      return askGates(drive, [part])
+    case 'gates':
+      return askGates(drive, part.gates)
     case 'during':
       return doDuring(drive, part)
   }
