@@ -1,5 +1,5 @@
 // Takes a backup with one service at a time stopped on one master, like dcos-zk.
-import type { Facts } from '../src/cluster/facts.ts'
+import type { FactsOfMasters } from '../src/cluster/facts.ts'
 import type { Action, PlannedObject, StoppedService } from '../src/plan/actions.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
@@ -13,7 +13,7 @@ export interface StoppedOptions extends BackupOptions {
   readonly accepted: readonly Acceptance[]
 }
 
-export function backupStopped(facts: Facts, options: StoppedOptions): DcosPlan {
+export function backupStopped(facts: FactsOfMasters, options: StoppedOptions): DcosPlan {
   const { patience, accepted } = options
   const masters = facts.masters.map(({ name }) => name)
   const objects = backupObjects(facts, 'files').map(asStopped)

@@ -39,6 +39,8 @@ export interface Holdings {
   readonly absent: readonly Absent[]
 }
 
+export type FactsOfMasters = Omit<Facts, 'agents'>
+
 export interface Facts {
   readonly cluster: { readonly name: string; readonly id: string }
   /** In the order of the cluster file. */

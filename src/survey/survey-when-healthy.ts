@@ -2,7 +2,7 @@
 
 import { because, DcosctlError } from '../base/errors.ts'
 import { pollUntil } from '../base/poll.ts'
-import type { Facts } from '../cluster/facts.ts'
+import type { FactsOfMasters } from '../cluster/facts.ts'
 import type { World } from '../world/world.ts'
 import { isOutage } from './outage.ts'
 import { survey } from './survey.ts'
@@ -11,7 +11,7 @@ import { survey } from './survey.ts'
 export type OnWaiting = (what: string, secondsLeft: number) => void
 
 /** Every master has to be healthy before one is stopped. */
-export async function surveyWhenHealthy(world: World, within: number, waiting: OnWaiting): Promise<Facts> {
+export async function surveyWhenHealthy(world: World, within: number, waiting: OnWaiting): Promise<FactsOfMasters> {
   const seen = await pollUntil(
     within,
     () => catchOutage(survey(world)),

@@ -2,7 +2,7 @@
 
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
-import type { AgentFacts, Facts, Leads, MasterFacts } from '../cluster/facts.ts'
+import type { AgentFacts, Facts, FactsOfMasters, Leads, MasterFacts } from '../cluster/facts.ts'
 import { compareNames } from '../cluster/ranks.ts'
 import { type App, apps } from '../marathon/marathon.ts'
 import type { AppBaseline } from '../plan/checks.ts'
@@ -16,19 +16,24 @@ import { askNode, versionOn } from './node.ts'
 import { NoLeader } from './outage.ts'
 
 /** @throws DcosctlError REFUSED if a master can't be asked, NoLeader if no master leads */
-export async function survey(world: World): Promise<Facts> {
+export async function survey(world: World): Promise<FactsOfMasters> {
   const leads = await whoLeads(world)
   if (![...leads.values()].some(what => what.includes('mesos'))) {
     throw new NoLeader('No Mesos master leads with a recovered registry.', 'find out more:  dcosctl check')
   }
-  const [masters, agents, marathon, holds] = await Promise.all([
+  const [masters, marathon, holds] = await Promise.all([
     surveyMasters(world, leads),
-    surveyAgents(world),
     surveyMarathon(world),
     surveyHoldings(world, leads),
   ])
-  return { cluster: world.file.cluster, masters, agents, marathon, holds }
+  return { cluster: world.file.cluster, masters, marathon, holds }
 }
+
+/** Also logs in to every agent, for its version. @throws as `survey` */
+export const surveyWithAgents = async (world: World): Promise<Facts> => ({
+  ...(await survey(world)),
+  agents: await surveyAgents(world),
+})
 
 const surveyMasters = (world: World, leads: ReadonlyMap<NodeName, readonly Leads[]>): Promise<readonly MasterFacts[]> =>
   Promise.all(

@@ -13,7 +13,7 @@ import { fetchScript, packagesOfScript, versionsOfScript } from '../dcos/upgrade
 import type { UpgradeScript } from '../plan/actions.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
-import { survey } from '../survey/survey.ts'
+import { surveyWithAgents } from '../survey/survey.ts'
 import type { World } from '../world/world.ts'
 
 export interface UpgradeFlags {
@@ -38,7 +38,7 @@ export async function planUpgrade(world: World, flags: UpgradeFlags, by: string)
       'or add the URL to the cluster file:  upgrade: { scriptUrl: URL }',
     )
   }
-  const facts = await survey(world)
+  const facts = await surveyWithAgents(world)
   const store = await world.store()
   const script = await readScript(world, facts, url)
   const accepted = checkScript(facts, script, flags, by)

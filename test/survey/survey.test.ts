@@ -7,7 +7,7 @@ import { leadingMarathon } from '../../src/survey/marathon.ts'
 import { healthOf } from '../../src/survey/master-health.ts'
 import { discoverAgents, readAgents } from '../../src/survey/mesos-leader.ts'
 import { askNode } from '../../src/survey/node.ts'
-import { survey } from '../../src/survey/survey.ts'
+import { survey, surveyWithAgents } from '../../src/survey/survey.ts'
 import { withoutUnavailableMasters } from '../../src/survey/unavailable-masters.ts'
 import type { World } from '../../src/world/world.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
@@ -38,7 +38,7 @@ describe('a survey', () => {
     const labels = { DCOS_PACKAGE_NAME: 'kafka', DCOS_PACKAGE_VERSION: '2.10.0\n5.0.0' }
     fake.marathon.apps.unshift({ id: '/zoo', instances: 2, tasksRunning: 1, tasksUnhealthy: 1, labels })
 
-    const { masters, agents, marathon } = await survey(fake.world)
+    const { masters, agents, marathon } = await surveyWithAgents(fake.world)
 
     expect(masters).toEqual([
       { name: 'm1', version: '2.1.1', leads: ['marathon'] },
@@ -63,11 +63,20 @@ describe('a survey', () => {
     })
   })
 
+  test('logs in to no agent, unless their versions are wanted', async () => {
+    const { world } = fakeWorld()
+    const logins = vi.spyOn(world.hosts, 'host')
+
+    await survey(world)
+
+    expect(new Set(logins.mock.calls.flat())).toEqual(new Set(['m1', 'm2', 'm3']))
+  })
+
   test('goes on without the version of an agent that can not be asked', async () => {
     const fake = fakeWorld()
     fake.node('a2').reachable = false
 
-    const { agents } = await survey(fake.world)
+    const { agents } = await surveyWithAgents(fake.world)
 
     expect(agents.map(({ version }) => version)).toEqual(['2.1.1', undefined, '2.1.1'])
   })
@@ -192,7 +201,7 @@ describe('agents', () => {
   test('and apps may fill a larger answer than other questions, and take longer', async () => {
     const { world, heard } = overheard(fakeWorld())
 
-    await survey(world)
+    await surveyWithAgents(world)
 
     const large = { within: 60_000, maxBytes: 256 * 1024 * 1024 }
     expect(heard.get('m1/slaves')).toMatchObject([large])
