@@ -1,6 +1,6 @@
 // Saves plans, and runs saved ones: makes them again from the same options, and compares.
 import { writeFile } from 'node:fs/promises'
-import { because, hasCode, refused, wrongUsage } from '../base/errors.ts'
+import { because, Failed, hasCode, refused, wrongUsage } from '../base/errors.ts'
 import { readSmallFile } from '../files/small-file.ts'
 import { toStderr } from '../output/terminal.ts'
 import { limitDeletions, planDifferences } from '../plan/compare.ts'
@@ -29,13 +29,22 @@ export interface SavedPlan {
   readonly madeFrom: readonly [MadeFrom, ...MadeFrom[]]
 }
 
-/** Bytes. An upgrade of ten thousand agents makes 60 MB. */
-const maxPlanBytes = 256 * 1024 * 1024
+/** An upgrade of ten thousand agents makes up to 60 MB, with less than a million values. */
+const maxPlanBytes = 128 * 1024 * 1024
+const maxPlanValues = 2_500_000
+
+/** Values cost the time and the memory, so they are counted first. @throws Failed */
+function withinLimit(text: string): string {
+  const begins = /[,[{]/g
+  for (let values = 0; begins.test(text); values++)
+    if (values > maxPlanValues) throw new Failed(`it has more than ${maxPlanValues / 1e6} million values`)
+  return text
+}
 
 /** @throws DcosctlError USAGE if the file is missing or not a plan */
 export async function readPlanFile(path: string, command = 'upgrade'): Promise<DcosPlan> {
   try {
-    return parsePlan(JSON.parse(await readSmallFile(path, maxPlanBytes)))
+    return parsePlan(JSON.parse(withinLimit(await readSmallFile(path, maxPlanBytes))))
   } catch (error) {
     if (hasCode(error, 'ENOENT'))
       throw wrongUsage(
