@@ -1,9 +1,11 @@
 // Asks a person on the terminal: on stderr, since stdout is the answer.
 import { createInterface } from 'node:readline/promises'
 import { escapeControls } from '../output/terminal.ts'
+import { hideWaiting } from '../output/waiting.ts'
 
 /** The answer, trimmed; undefined after Ctrl-C or Ctrl-D. */
 export async function askPerson(question: string): Promise<string | undefined> {
+  const showWaiting = hideWaiting()
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
     return (await terminal.question(escapeControls(question))).trim()
@@ -12,5 +14,6 @@ export async function askPerson(question: string): Promise<string | undefined> {
     throw error
   } finally {
     terminal.close()
+    showWaiting()
   }
 }

@@ -1,5 +1,6 @@
 // Shows a page on the whole terminal, and writes only the lines that have changed: nothing flickers.
 import { escapeControls } from './terminal.ts'
+import { hideWaiting } from './waiting.ts'
 import { writeTo } from './write-to.ts'
 
 export interface PageScreen {
@@ -18,6 +19,7 @@ export function pageScreen(stream: NodeJS.WriteStream): PageScreen {
   const giveBack = () => write(leave)
   let shown: readonly string[] = []
   let size = ''
+  const showWaiting = hideWaiting()
   write(enter)
   process.once('exit', giveBack)
 
@@ -38,6 +40,7 @@ export function pageScreen(stream: NodeJS.WriteStream): PageScreen {
     close() {
       process.off('exit', giveBack)
       giveBack()
+      showWaiting()
     },
   }
 }

@@ -32,6 +32,32 @@ const escaped = (character: string): string =>
     .map(unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
     .join('')
 
-export const toStdout = (text: string): void => void process.stdout.write(escapeControls(text))
+/** Whether what was written to it can be taken back. */
+export const canRedraw = (stream: { readonly isTTY?: boolean }): boolean =>
+  stream.isTTY === true && process.env.TERM !== 'dumb'
 
-export const toStderr = (text: string): void => void process.stderr.write(escapeControls(text))
+let shownForNow: readonly string[] = []
+
+/** Lines on stderr that the next ones replace, and that go before anything else is written. Only on a terminal. */
+export function showForNow(lines: readonly string[]): void {
+  const { stderr } = process
+  if (!canRedraw(stderr)) return
+  const next = lines.slice(0, (stderr.rows || 24) - 1).map(line =>
+    escapeControls(line)
+      .replaceAll(/[\n\t]/g, ' ')
+      .slice(0, (stderr.columns || 80) - 1),
+  )
+  if (next.join('\n') === shownForNow.join('\n')) return
+  const up = shownForNow.length > 1 ? `\u001b[${shownForNow.length - 1}A` : ''
+  stderr.write(`\r${up}\u001b[J${next.join('\n')}`)
+  shownForNow = next
+}
+
+function write(stream: NodeJS.WriteStream, text: string): void {
+  showForNow([])
+  stream.write(escapeControls(text))
+}
+
+export const toStdout = (text: string): void => write(process.stdout, text)
+
+export const toStderr = (text: string): void => write(process.stderr, text)

@@ -10,6 +10,7 @@ import { fold, type RunState } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
 import type { AcquiredLock } from '../lock/acquire.ts'
 import type { Renderer } from '../output/renderer.ts'
+import { hideWaiting } from '../output/waiting.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import { forgetSharedAnswers } from '../survey/shared-answer.ts'
@@ -43,6 +44,7 @@ export async function drive(
   interruption: Listening,
   work: (ports: Ports<Action, Check, World>) => Promise<RunOutcome>,
 ): Promise<RunResult> {
+  const showWaiting = hideWaiting()
   let renderer: Renderer | undefined
   const shown = async (): Promise<RunOutcome> => {
     renderer = await rendererFor(flags.progress, flags.quiet === true)
@@ -65,6 +67,7 @@ export async function drive(
     interruption.off()
     // Close all of them, even if one fails.
     const given = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
+    showWaiting()
     for (const { reason } of given.filter(one => one.status === 'rejected')) process.emitWarning(because(reason))
   }
 }

@@ -4,6 +4,7 @@ import { basename, dirname } from 'node:path/posix'
 import type { Duplex, Readable } from 'node:stream'
 import type { Secret } from '../base/secret.ts'
 import type { ServiceAnswer } from '../http/service.ts'
+import { waitingFor } from '../output/waiting.ts'
 import type { SshConnection } from './connection.ts'
 import { ForwardingRefused, TooMuchOutput } from './errors.ts'
 import type { Host, HttpRequest, RunAs, RunOptions, ScriptResult, StreamOptions } from './host.ts'
@@ -57,7 +58,7 @@ export class ConnectedHost implements Host {
   }
 
   async run(script: string, options: RunOptions): Promise<ScriptResult> {
-    const { exit, stdout, stderr } = await this.#collect(script, options)
+    const { exit, stdout, stderr } = await waitingFor('a command on', this.name, this.#collect(script, options))
     return { exit, stdout: stdout.toString('utf8'), stderr: stderr.toString('utf8') }
   }
 

@@ -6,8 +6,11 @@ import type { NodeName } from '../plan/types.ts'
 import { failureOf } from '../ssh/errors.ts'
 import type { RunOptions } from '../ssh/host.ts'
 import type { World } from '../world/world.ts'
+import { usesAnswersAgain } from './shared-answer.ts'
 
+/** Milliseconds. */
 const scriptWithin = 30_000
+const loginGoodFor = 5000
 
 /** What a script prints that root runs there. @throws Failed saying why it could not, and errors of the connection */
 export async function askAsRoot(
@@ -23,8 +26,10 @@ export async function askAsRoot(
 }
 
 /** @throws DcosctlError REFUSED with the node's name if the script fails */
-export async function askNode({ hosts }: Pick<World, 'hosts'>, name: NodeName): Promise<NodeStatus> {
-  const host = await hosts.host(name)
+export async function askNode(world: Pick<World, 'hosts' | 'atLogin'>, name: NodeName): Promise<NodeStatus> {
+  const host = await world.hosts.host(name)
+  const known = usesAnswersAgain(world) && world.atLogin?.get(name)
+  if (known && performance.now() - known.at < loginGoodFor) return known.status
   const ran = await host.run(nodeScript, { as: 'root', within: scriptWithin })
   if (ran.exit === 0) return readNode(ran.stdout)
   throw refused(`Can't find out the state of ${name}: ${failureOf(ran)}.`)

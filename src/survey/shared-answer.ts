@@ -6,7 +6,7 @@ import { serviceOn, type World } from '../world/world.ts'
 interface Shared<T> {
   readonly askedAt: number
   readonly answer: Promise<T>
-  isRunning: boolean
+  answeredAt?: number
 }
 
 /** When it was last said, for the world of these connections. */
@@ -15,6 +15,16 @@ const forgottenAt = new WeakMap<World['hosts'], number>()
 /** From now on nobody gets an answer that was asked for earlier: a step has changed the cluster. */
 export const forgetSharedAnswers = ({ hosts }: Pick<World, 'hosts'>): void =>
   void forgottenAt.set(hosts, performance.now())
+
+const oneLook = new WeakSet<World['hosts']>()
+
+/**
+ * For `check` and `status`, which change nothing: an answer's age counts from when it came, not from before the login,
+ * and what a node said at the login is not asked again. Never for a world that a run uses.
+ */
+export const useAnswersAgain = ({ hosts }: Pick<World, 'hosts'>): void => void oneLook.add(hosts)
+
+export const usesAnswersAgain = ({ hosts }: Pick<World, 'hosts'>): boolean => oneLook.has(hosts)
 
 /**
  * A request that is still running is shared, too, so that slow ones don't pile up on the master.
@@ -32,15 +42,18 @@ export function sharedAnswer<T>(
     const last = known.get(node)
     const now = performance.now()
     const isValid = last && last.askedAt > (forgottenAt.get(world.hosts) ?? Number.NEGATIVE_INFINITY)
-    if (isValid && (last.isRunning || now - last.askedAt < goodFor)) return last.answer
+    if (isValid && ageOf(last, now, usesAnswersAgain(world)) < goodFor) return last.answer
     const answer = ask(serviceOn(world, node, which))
-    const shared = { askedAt: now, answer, isRunning: true }
+    const shared: Shared<T> = { askedAt: now, answer }
     known.set(node, shared)
     const end = () => {
-      shared.isRunning = false
+      shared.answeredAt = performance.now()
     }
     // A failure is not kept: the next one asks again.
     answer.then(end, () => known.get(node) === shared && known.delete(node))
     return answer
   }
 }
+
+const ageOf = ({ askedAt, answeredAt }: Shared<unknown>, now: number, sinceAnswer: boolean): number =>
+  answeredAt === undefined ? Number.NEGATIVE_INFINITY : now - (sinceAnswer ? answeredAt : askedAt)

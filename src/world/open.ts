@@ -4,23 +4,24 @@ import { DcosctlError, refused } from '../base/errors.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { seconds } from '../config/time-limits.ts'
-import { identityProblems, nodeScript, readNode } from '../dcos/node.ts'
+import { identityProblems, type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { Host, Hosts } from '../ssh/host.ts'
 import { defaultKeepalive, openHosts } from '../ssh/hosts.ts'
 import { openStore, signingFor } from './open-store.ts'
-import { bootstrapName, dialOf, type Node, type World } from './world.ts'
+import { type AtLogin, bootstrapName, dialOf, type Node, type World } from './world.ts'
 
 /** Connects to nodes when they are first needed. */
 export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): World {
   const nodes = new Map<NodeName, Node>()
   const reached = new Map<NodeName, Hosts>()
+  const atLogin = new Map<NodeName, AtLogin>()
   const learn = (found: readonly Node[]) => {
     for (const { name, address } of found) refuseDuplicateName(name, address, nodes.get(name)?.address ?? address)
     const fresh = found.filter(({ name }) => !nodes.has(name))
     for (const node of fresh) nodes.set(node.name, node)
     if (fresh.length === 0) return
-    const hosts = hostsFor(file, fresh, environment)
+    const hosts = hostsFor(file, fresh, environment, atLogin)
     for (const { name } of fresh) reached.set(name, hosts)
   }
   learn(file.masters.map(({ name, address }) => ({ name, address, role: 'master' })))
@@ -28,6 +29,7 @@ export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): Wo
   return {
     file,
     nodes,
+    atLogin,
     hosts: {
       host(name) {
         const hosts = reached.get(name)
@@ -54,16 +56,20 @@ function refuseDuplicateName(name: NodeName, address: string, known: string): vo
   )
 }
 
-function hostsFor(file: ClusterFile, nodes: readonly Node[], environment: NodeJS.ProcessEnv): Hosts {
+function hostsFor(
+  file: ClusterFile,
+  nodes: readonly Node[],
+  environment: NodeJS.ProcessEnv,
+  atLogin: Map<NodeName, AtLogin>,
+): Hosts {
   return openHosts({
     nodes: nodes.map(node => dialOf(file, node)),
     ...loginOf(file, environment),
-    afterLogin: host =>
-      checkIdentity(
-        host,
-        file,
-        nodes.find(({ name }) => name === host.name),
-      ),
+    async afterLogin(host) {
+      const node = nodes.find(({ name }) => name === host.name)
+      const status = node && (await checkIdentity(host, file, node))
+      if (status) atLogin.set(host.name, { status, at: performance.now() })
+    },
   })
 }
 
@@ -93,13 +99,14 @@ const scriptWithin = 30_000
 
 /**
  * Checks that this is the node we expect: addresses get reused. If sudo needs a password, asks as
- * the login user, so that another machine never sees it. @throws DcosctlError REFUSED
+ * the login user, so that another machine never sees it. Returns the answer if it is root's.
+ * @throws DcosctlError REFUSED
  */
-async function checkIdentity(host: Host, { cluster, ssh }: ClusterFile, node: Node | undefined): Promise<void> {
-  if (!node) return
-  const { stdout } = await host.run(nodeScript, { as: ssh.sudoPassword ? 'login' : 'root', within: scriptWithin })
-  const wrong = identityProblems(readNode(stdout), { ...node, clusterId: cluster.id })
-  if (wrong.length === 0) return
+async function checkIdentity(host: Host, { cluster, ssh }: ClusterFile, node: Node): Promise<NodeStatus | undefined> {
+  const { stdout, exit } = await host.run(nodeScript, { as: ssh.sudoPassword ? 'login' : 'root', within: scriptWithin })
+  const status = readNode(stdout)
+  const wrong = identityProblems(status, { ...node, clusterId: cluster.id })
+  if (wrong.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined
   throw new DcosctlError('REFUSED', {
     what: `The machine that answers as ${node.name} is not the one in the cluster file: ${wrong.join('; ')}.`,
     state: 'Nothing was changed on it.',

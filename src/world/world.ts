@@ -2,12 +2,14 @@
 import type { ClusterFile } from '../config/schema.ts'
 import type { Signing } from '../config/signing.ts'
 import { exhibitor } from '../dcos/exhibitor.ts'
+import type { NodeStatus } from '../dcos/node.ts'
 import type { Service } from '../http/service.ts'
 import { statsPort } from '../marathon/load-balancer.ts'
 import { marathonPort } from '../marathon/marathon.ts'
 import { agentPort } from '../mesos/agents.ts'
 import { masterPort } from '../mesos/master.ts'
 import { metronomePorts } from '../metronome/metronome.ts'
+import { waitingFor } from '../output/waiting.ts'
 import type { Role } from '../plan/actions.ts'
 import type { NodeName } from '../plan/types.ts'
 import { PortClosed } from '../ssh/errors.ts'
@@ -22,6 +24,11 @@ export interface Node {
   readonly role: Role
 }
 
+export interface AtLogin {
+  readonly status: NodeStatus
+  readonly at: number
+}
+
 export interface World {
   readonly file: ClusterFile
   readonly hosts: Hosts
@@ -32,6 +39,8 @@ export interface World {
   /** @throws DcosctlError USAGE if the cluster file has no store */
   store(): Promise<Store>
   readonly signing: Signing
+  /** What each node told root about itself at the last login, and when (`performance.now()`). */
+  readonly atLogin?: ReadonlyMap<NodeName, AtLogin>
   close(): Promise<void>
 }
 
@@ -76,7 +85,7 @@ export function serviceOn({ hosts }: Pick<World, 'hosts'>, node: NodeName, which
       const asked = { ...request, ...headers, ...(grows ? big : small) }
       for (const port of ports) {
         try {
-          return await host.http({ ...asked, port })
+          return await waitingFor(`${says} on`, node, host.http({ ...asked, port }))
         } catch (error) {
           if (error instanceof PortClosed) continue
           const secured = which === 'exhibitor' && maySpeakTls(error)

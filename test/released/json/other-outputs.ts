@@ -10,7 +10,7 @@ export interface OtherOutputs {
   readonly error: ReturnType<typeof errorJson>
   readonly 'backup diff': DiffLine
   readonly 'inspect zookeeper --log': ReturnType<typeof changeJson>
-  readonly '--progress json': TimedEvent
+  readonly '--progress jsonl': TimedEvent
   readonly webhook: ReturnType<typeof messageOf | typeof testMessage>
   readonly 'last-backup.json': LastBackup
 }

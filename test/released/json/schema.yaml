@@ -1,5 +1,5 @@
 # All JSON for programs. `npm run json-schema` adds to it; nothing that was released is ever removed.
---progress json:
+--progress jsonl:
   .: <event brought-back> | <event gate-asked> | <event gate-passed> | <event gate-unwell> | <event held> | <event
     lane-finished> | <event lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event
     resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event

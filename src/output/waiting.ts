@@ -1,0 +1,56 @@
+// Says on a terminal what dcosctl waits for, and on which nodes, once that takes half a second.
+import { canRedraw, showForNow } from './terminal.ts'
+
+interface Wait {
+  readonly what: string
+  readonly where: string
+}
+
+/** Milliseconds. */
+const showsAfter = 500
+const tick = 100
+
+/** Oldest first. */
+const waits = new Set<Wait>()
+let busySince = 0
+let timer: NodeJS.Timeout | undefined
+let hiders = 0
+
+/** `what` and `where` make a phrase: `the login to`, `m2`. */
+export function waitingFor<T>(what: string, where: string, work: Promise<T>): Promise<T> {
+  if (!canRedraw(process.stderr)) return work
+  const wait = { what, where }
+  waits.add(wait)
+  if (!timer) {
+    busySince = performance.now()
+    timer = setInterval(draw, tick).unref()
+  }
+  return work.finally(() => {
+    waits.delete(wait)
+    if (waits.size === 0 && hiders === 0) showForNow([])
+  })
+}
+
+/** While something else draws on the terminal, or asks there. Returns what ends that. */
+export function hideWaiting(): () => void {
+  if (hiders++ === 0) showForNow([])
+  let isOver = false
+  return () => {
+    if (!isOver) hiders--
+    isOver = true
+  }
+}
+
+/** Short waits that follow each other are one long wait. */
+function draw(): void {
+  const [oldest] = waits
+  const waited = performance.now() - busySince
+  if (!oldest) {
+    clearInterval(timer)
+    timer = undefined
+  } else if (hiders === 0 && waited >= showsAfter) {
+    const places = [...new Set([...waits].filter(({ what }) => what === oldest.what).map(({ where }) => where))]
+    const more = places.length > 3 ? ` and ${places.length - 3} more` : ''
+    showForNow([`Waiting for ${oldest.what} ${places.slice(0, 3).join(', ')}${more} (${Math.round(waited / 1000)} s)`])
+  }
+}
