@@ -1,5 +1,5 @@
 // Each check of the production checklist passes on a healthy cluster, and fails on what it is for.
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { type NodeHost, readNodeHost } from '../../src/dcos/node-host.ts'
 import { zookeeperTransactions } from '../../src/dcos/service-data.ts'
 import { basicChecks } from '../../src/health/checks/basic.ts'
@@ -201,13 +201,31 @@ test('apps and pods that a deployment changes are not called unhealthy', async (
   expect(await severityOf('apps-healthy', { apps, deployments })).toBe('healthy')
 })
 
-test('what nobody could measure is a warning at most, and never healthy', async () => {
-  const nothing = host(readNodeHost(''))
-  const asked = ['clock-in-sync', 'no-swapping', 'disk-space', 'zookeeper-slow-disk', 'zookeeper-too-large']
-  const more = ['out-of-memory', 'kernel-healthy', 'masters-close', 'no-automatic-updates', 'zookeeper-password']
+/** A host that answers and says nothing is healthy to these, for this reason. */
+const healthyIfAbsent: Readonly<Record<string, string>> = {
+  'hosts-answer': 'it has answered',
+  'package-swap': 'only an interrupted upgrade leaves a trace',
+  'iam-replicated': 'older versions have no such database',
+  'one-docker': 'a node need not have Docker',
+  'masters-stay-up': 'Mesos itself tells its uptime',
+  'security-mode': 'open DC/OS has no modes',
+  'secrets-private': 'only readable folders are named',
+  authority: 'open DC/OS has none',
+}
 
-  for (const id of [...asked, ...more, 'no-unwanted-services', 'agent-headroom', 'ipv6'])
-    expect([id, await severityOf(id, nothing)]).toEqual([id, 'warning'])
-  for (const { id } of healthChecks.filter(({ id }) => /^zookeeper-(latency|queue|znodes|size|files|in-sync)/.test(id)))
-    expect([id, await severityOf(id, { mntr: {} })]).toEqual([id, 'warning'])
-})
+test.each(healthChecks.filter(({ isBasic }) => !isBasic))(
+  '$id does not call healthy what nobody could measure',
+  async ({ id, ask, limit, severity }) => {
+    const blank = observed({ ...healthy, host: readNodeHost(''), mntr: {} })
+    const measuring = (['masterHosts', 'nodeHosts', 'zookeeper'] as const).map(source => vi.spyOn(blank, source))
+
+    const finding = await ask(blank, limit?.usual ?? 0)
+
+    const isMeasuring = measuring.some(({ mock }) => mock.calls.length > 0)
+    const usual = await severityOf(id, {})
+    // Never worse than a warning, and no worse than the check itself.
+    const unmeasured = severity === 'note' || usual === 'note' ? 'note' : 'warning'
+    const expected = isMeasuring && !(id in healthyIfAbsent) ? unmeasured : usual
+    expect(finding.well ? 'healthy' : (finding.severity ?? severity), finding.saw).toBe(expected)
+  },
+)
