@@ -171,7 +171,8 @@ async function scriptsOf(action: Action): Promise<readonly string[]> {
       if (sent.length > 40) tired.abort()
       tired.signal.throwIfAborted()
       sent.push(script, Buffer.from(stdin ?? []).toString())
-      return { exit: 0, stdout: '', stderr: '' }
+      // No step has run here before.
+      return { exit: 0, stdout: script.includes('end=look') ? 'end=look\n' : '', stderr: '' }
     },
     async stream(script) {
       sent.push(script)
