@@ -56,6 +56,8 @@ summary { cursor: pointer }
 .bar i.waiting { background: var(--wait) } .bar i.failed { background: var(--bad) } .bar i.pause { background: var(--text) }
 .key i { display: inline-block; width: .8rem; height: .8rem; margin: 0 .3rem 0 .8rem; vertical-align: -.1rem; background: var(--work) }
 .key i.waiting { background: var(--wait) } .key i.failed { background: var(--bad) } .key i.pause { background: var(--text); width: 2px }
+.key span { white-space: nowrap }
+@media print { pre { white-space: pre-wrap; overflow-wrap: anywhere } .bar, i { print-color-adjust: exact } }
 .ticks { display: flex; justify-content: space-between; font-size: .8rem }
 @media (max-width: 40rem) {
   dl, .track { grid-template-columns: 1fr; gap: 0 } dd { margin-bottom: .5rem }
@@ -65,13 +67,13 @@ summary { cursor: pointer }
 }`
 
 /** One file that needs no other, and loads none: not even a script that somebody smuggled in would run. */
-export const htmlPage = (title: string, body: Html): string =>
+export const htmlPage = (title: string, body: Html, reloadsAfterSeconds?: number): string =>
   html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="viewport" content="width=device-width, initial-scale=1">${reloadsAfterSeconds ? html`\n<meta http-equiv="refresh" content="${reloadsAfterSeconds}">` : ''}
 <title>${title}</title>
 <style>${new Html(style)}
 </style>

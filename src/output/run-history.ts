@@ -103,6 +103,13 @@ export function historyOf(first: Started, events: readonly Journaled[]): RunHist
         else if (gates.has(event.part)) endGate(event.part, 'passed', at, event.verdict.saw)
         else passedAtOnce++
         break
+      case 'lane-finished': {
+        // Checks that are healthy at once take their steady time, too.
+        const spans = tracks.get(event.node)
+        const from = spans?.at(-1)?.to ?? at
+        if (from < at) spans?.push({ is: 'waiting', title: 'Checks', from, to: at })
+        break
+      }
       case 'lane-stopped':
         if (gates.has(event.stop.part)) endGate(event.stop.part, 'not passed', at)
         break

@@ -1,6 +1,7 @@
 // The report of a run as a page for a browser, from its journal alone. Pure.
 import type { RunState } from '../engine/state.ts'
 import { sayRoughly } from './durations.ts'
+import { sayHowFar } from './how-far.ts'
 import { type Html, html, htmlFacts, htmlPage, htmlTable } from './html.ts'
 import { oneLine } from './one-line.ts'
 import { historyOf, type Journaled, type Pause, type RunHistory, scaleWithoutPauses } from './run-history.ts'
@@ -24,6 +25,7 @@ export function runPage(events: readonly Journaled[], state: RunState, status: s
     `${plan.title} (${status})`,
     html`<h1>${plan.title}</h1>
 <p class="${status === 'finished' ? 'good' : 'bad'}"><b>${status}</b></p>
+${sayHowFar(state).map(line => html`<p>${line}</p>`)}
 ${stopBox(state)}
 ${htmlFacts([
   ['Cluster', [`${plan.cluster.name} (${plan.cluster.id})`]],
@@ -33,8 +35,8 @@ ${htmlFacts([
   ['Last event', [sayWhen(to)]],
   ['Took', [`${sayRoughly(seconds)}${history.pauses.length > 0 ? ', without pauses' : ''}`]],
 ])}
-<h2>Time line</h2>
-${timeLine(history, { from, to })}
+<h2>Timeline</h2>
+${timeline(history, { from, to }, notStarted(state))}
 <h2>Pauses</h2>
 ${pauseTable(history.pauses)}
 <h2>Decisions</h2>
@@ -52,11 +54,20 @@ const orNone = (rows: readonly unknown[], table: Html): Html => (rows.length > 0
 function stopBox({ status }: RunState): Html {
   if (status.is === 'abandoned') return html`<div class="box bad">${status.by} gave up the run: ${status.reason}</div>`
   if (status.is !== 'paused' && status.is !== 'failed') return html``
-  const { reason, remedy, part } = status.stop
-  return html`<div class="box bad"><p>${reason}</p>${remedy ? html`<p>${remedy}</p>` : ''}<p class="dim">at ${part}</p></div>`
+  const { reason, remedy } = status.stop
+  return html`<div class="box bad"><p>${reason}</p>${remedy ? html`<p>${remedy}</p>` : ''}</div>`
 }
 
-function timeLine({ tracks, pauses }: RunHistory, period: { readonly from: number; readonly to: number }): Html {
+const notStarted = ({ rollings }: RunState): readonly string[] =>
+  [...rollings.values()].flatMap(({ lanes }) =>
+    [...lanes].flatMap(([node, { is }]) => (is === 'waiting' ? [node] : [])),
+  )
+
+function timeline(
+  { tracks, pauses }: RunHistory,
+  period: { readonly from: number; readonly to: number },
+  waiting: readonly string[],
+): Html {
   const { place, seconds } = scaleWithoutPauses(period, pauses)
   const percent = (share: number): string => `${(share * 100).toFixed(2)}%`
   // Only numbers of our own stand in a style.
@@ -70,8 +81,9 @@ function timeLine({ tracks, pauses }: RunHistory, period: { readonly from: numbe
     return html`<div class="track"><span>${name}</span><span class="bar">${[...bars, ...lines]}</span></div>`
   })
   const ticks = [0, 0.25, 0.5, 0.75, 1].map(share => html`<span>${sayRoughly(share * seconds)}</span>`)
-  return html`<p class="key dim"><i></i>working<i class="waiting"></i>waiting for a check<i class="failed"></i>failed<i class="pause"></i>paused, for as long as the table below says</p>
+  return html`<p class="key dim"><span><i></i>working</span> <span><i class="waiting"></i>being checked</span> <span><i class="failed"></i>failed</span> <span><i class="pause"></i>paused, see below</span></p>
 ${rows}
+${waiting.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
 <div class="track dim"><span></span><span class="ticks">${ticks}</span></div>`
 }
 
@@ -82,7 +94,7 @@ const pauseTable = (pauses: readonly Pause[]): Html =>
       ['from', 'for', 'why', 'continued by'],
       pauses.map(({ from, to, stop, endedBy }) => [
         sayWhen(from),
-        endedBy === undefined ? '' : sayRoughly((to - from) / 1000),
+        endedBy === undefined ? 'until now' : sayRoughly((to - from) / 1000),
         stop?.reason ?? 'dcosctl ended without a message: it was killed, or its host went down',
         endedBy ?? 'nobody yet',
       ]),
@@ -128,7 +140,7 @@ function checkTable({ checks, passedAtOnce }: RunHistory): Html {
   const rows = checks.map(({ where, title, saw, took, ending }) => [where, title, saw, sayRoughly(took), ending])
   const atOnce = `${passedAtOnce} passed at once.`
   if (rows.length === 0) return html`<p>${atOnce}</p>`
-  return html`<p>${atOnce} ${rows.length} did not:</p>
+  return html`<p>${atOnce} ${rows.length} had to wait:</p>
 ${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
 }
 
@@ -140,5 +152,5 @@ function log(events: readonly Journaled[], { run, plan }: RunState): Html {
   })
   const cut =
     events.length > longestLog ? `The last ${longestLog} events. All of them: dcosctl run log ${run}` : 'Times are UTC.'
-  return html`<details><summary>${events.length} events</summary><p class="dim">${cut}</p><pre>${lines.join('\n')}</pre></details>`
+  return html`<details open><summary>${events.length} events</summary><p class="dim">${cut}</p><pre>${lines.join('\n')}</pre></details>`
 }

@@ -37,6 +37,7 @@ export function watch(first: Extract<TimedEvent, { event: 'run-started' }>): Wat
   const sights = new Map<PartId, Sight>()
   const at = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
   const left = timeLeft()
+  left.hear(first)
   let stopping: string | undefined
 
   const hearOf = (part: PartId): void => {

@@ -72,6 +72,9 @@ export function planSchema<A extends ActionData, C extends CheckData>(
     cluster: z.strictObject({ name: nodeName, id: line }),
     title: line,
     summary: z.strictObject({ title: line, lines: z.array(z.string()) }).exactOptional(),
+    estimates: z
+      .array(z.strictObject({ of: line, nodes: count, each: count, run: line.exactOptional() }))
+      .exactOptional(),
     notes: z.array(z.string()),
     accepted: z.array(acceptance),
     stages: z.array(stage),

@@ -4,6 +4,7 @@ import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import { describeAction } from './describe.ts'
+import { sayEstimate } from './estimate.ts'
 import { ranges } from './ranges.ts'
 import { sayTime } from './say-time.ts'
 import type { Gate, LanePart, Part, Rolling } from './types.ts'
@@ -27,6 +28,8 @@ export function planText(plan: DcosPlan): string {
     for (const note of plan.notes) lines.push(...bullet(note))
     lines.push('')
   }
+  const estimate = sayEstimate(plan)
+  if (estimate) lines.push(estimate.title, ...estimate.lines.flatMap(bullet), '')
   return lines.join('\n')
 }
 

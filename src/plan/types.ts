@@ -142,6 +142,14 @@ export const planLock = z.enum([
 ])
 export type PlanLock = z.infer<typeof planLock>
 
+/** How many nodes of a rolling have work, and the seconds for each: as in that earlier run, else a guess. */
+export interface Estimate {
+  readonly of: PartId
+  readonly nodes: number
+  readonly each: number
+  readonly run?: string
+}
+
 export interface Plan<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   /** Readers refuse versions that they don't know. */
   readonly format: 1
@@ -153,6 +161,8 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly title: string
   /** What decides whether somebody wants this; shown before the stages. */
   readonly summary?: { readonly title: string; readonly lines: readonly string[] }
+  /** For people: it decides nothing. */
+  readonly estimates?: readonly Estimate[]
   /** Such as expected fail-overs, the point of no return, and what does not survive. */
   readonly notes: readonly string[]
   readonly accepted: readonly Acceptance[]

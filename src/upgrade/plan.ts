@@ -13,6 +13,7 @@ import { fetchScript, packagesOfScript, versionsOfScript } from '../dcos/upgrade
 import type { UpgradeScript } from '../plan/actions.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
+import { withEstimates } from '../survey/estimates.ts'
 import { surveyWithAgents } from '../survey/survey.ts'
 import type { World } from '../world/world.ts'
 
@@ -55,7 +56,9 @@ export async function planUpgrade(world: World, flags: UpgradeFlags, by: string)
     patience: patienceOf(file),
     accepted,
   })
-  return withSignatureNote(world, { ...plan, madeFrom: { command: 'upgrade', scriptUrl: url } })
+  const done = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
+  const estimated = await withEstimates(plan, new Set(done.map(({ name }) => name)))
+  return withSignatureNote(world, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
 }
 
 async function readScript(world: World, { masters }: Facts, url: string): Promise<UpgradeScript> {

@@ -19,7 +19,10 @@ function fourGates(isWell: (gate: string, second: number) => boolean) {
     saw: node,
     wanted: '',
   })
-  const portsOf = ({ ports }: Workstation): Workstation['ports'] => ({ ...ports, checkers: { ...ports.checkers, 'others-serve': answer } })
+  const portsOf = ({ ports }: Workstation): Workstation['ports'] => ({
+    ...ports,
+    checkers: { ...ports.checkers, 'others-serve': answer },
+  })
   const first = new Workstation(cluster, disk)
   const gates = names.map(node => gate(node, { ask: 'others-serve', node }, patience))
   return {
