@@ -192,6 +192,9 @@ test('without a leader and a majority, nobody knows whether the log is new', asy
 
   const { content, limits } = await taken()
 
-  expect(content).toMatchObject({ from: 'm1', notCompared: expect.stringContaining('no Mesos master is known to lead') })
+  expect(content).toMatchObject({
+    from: 'm1',
+    notCompared: expect.stringContaining('no Mesos master is known to lead'),
+  })
   expect(limits).toEqual([expect.stringContaining('The replicated logs can be restored, but may be outdated')])
 })

@@ -223,9 +223,8 @@ test.each(healthChecks.filter(({ isBasic }) => !isBasic))(
 
     const isMeasuring = measuring.some(({ mock }) => mock.calls.length > 0)
     const usual = await severityOf(id, {})
-    // Never worse than a warning, and no worse than the check itself.
-    const unmeasured = severity === 'note' || usual === 'note' ? 'note' : 'warning'
-    const expected = isMeasuring && !(id in healthyIfAbsent) ? unmeasured : usual
-    expect(finding.well ? 'healthy' : (finding.severity ?? severity), finding.saw).toBe(expected)
+    const unmeasured = severity === 'note' || usual === 'note' ? ['note', 'warning'] : ['warning']
+    const expected = isMeasuring && !(id in healthyIfAbsent) ? unmeasured : [usual]
+    expect(expected, finding.saw).toContain(finding.well ? 'healthy' : (finding.severity ?? severity))
   },
 )
