@@ -7,6 +7,7 @@ import { unlessAborted } from '../engine/countdown.ts'
 import type { Verdict } from '../plan/types.ts'
 import { discoverAgents } from '../survey/mesos-leader.ts'
 import { provesDown } from '../survey/outage.ts'
+import { useAnswersAgain } from '../survey/shared-answer.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { healthChecks } from './checks/index.ts'
 import type { Category, Finding, HealthCheck } from './health-check.ts'
@@ -41,6 +42,7 @@ export async function runHealthChecks(
   { keep, ...past }: History = { past: [], period: 0 },
   wait?: WaitForNextLook,
 ): Promise<readonly CheckResult[]> {
+  useAnswersAgain(world)
   // Agents that nobody can list, since no master leads, are not asked either.
   const agents = await discoverAgents(world).catch(() => [])
   const within = checkWithin(masterNames(world).length + agents.length)
