@@ -31,3 +31,6 @@ export const figure = (bench: string, name: string, value: number, unit: string)
 /** How many times as much as another one, or as a number. */
 export const target = (bench: string, name: string, ratio: number, wanted: number): void =>
   say({ bench, target: name, ratio: rounded(ratio), wanted: `≥ ${wanted}`, met: ratio >= wanted })
+
+export const atMost = (bench: string, name: string, ratio: number, wanted: number): void =>
+  say({ bench, target: name, ratio: rounded(ratio), wanted: `≤ ${wanted}`, met: ratio <= wanted })

@@ -1,0 +1,25 @@
+// Writes many small signed backups into the bucket of the cluster file. Usage: many-backups-once.ts COUNT
+import { mapParallel } from '../../src/base/parallel.ts'
+import { newRunName } from '../../src/engine/runs.ts'
+import { backupWriter } from '../../src/store/backup-writer.ts'
+import { once } from '../../src/store/bytes.ts'
+import { loadConfig, openStore } from '../../src/world/open-store.ts'
+import { ownKey } from '../signing.ts'
+import { contentOf } from '../store/content-of.ts'
+
+const file = await loadConfig({})
+const store = await openStore(file)
+const nights = Array.from({ length: Number(process.argv[2]) }, (_, ago) => new Date(Date.now() - ago * 86_400_000))
+await mapParallel(nights, 16, async night => {
+  const [backup, at] = [newRunName(night, '0000'), night.toISOString()]
+  const writer = backupWriter({
+    store,
+    cluster: file.cluster,
+    backup,
+    encryption: 'none',
+    readBack: true,
+    signedBy: ownKey,
+  })
+  await writer.object('marathon/groups.json', once(Buffer.from('{}')), () => contentOf('marathon-groups'))
+  await writer.commit({ dcosctl: 'bench', started: at, finished: at, host: 'bench', way: 'files', absent: [] })
+})
