@@ -33,7 +33,7 @@ export const planMarathon: Planner = async (world, backup, options) => {
     title: `Restore ${group === '/' ? 'all Marathon apps' : `the Marathon group ${group}`} on ${cluster.name} from ${backup.backup} (${options.how})`,
     origin: 'the backup',
     sourceOf: () => source,
-    remarks: groupRemarks(then, now, group),
+    remarks: [...groupRemarks(then, now, group), ...(options.how === 'mirror' ? groupsThatStay(then, now, group) : [])],
   })
 }
 
@@ -46,6 +46,13 @@ function groupRemarks(then: Group, now: Group, group: string): readonly string[]
   const lost = groupsThatEnforceRoles(then).filter(id => isWithin(id, group) && !there.has(id))
   if (lost.length === 0) return []
   return [`Group settings are not restored. To keep enforceRole, create ${listSome(lost)} with it first.`]
+}
+
+/** Marathon deletes a group with all that is in it by then, which may be more than the plan showed. */
+function groupsThatStay(then: Group, now: Group, group: string): readonly string[] {
+  const wanted = new Set(groupIds(then))
+  const extra = groupIds(now).filter(id => isWithin(id, group) && !wanted.has(id))
+  return extra.length === 0 ? [] : [`Groups that the backup lacks are emptied, not deleted: ${listSome(extra)}.`]
 }
 
 const nothingThere = (backup: string, then: Group, group: string) =>
