@@ -6,13 +6,14 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasKind, parseManifest } from '../../src/store/manifest.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
 import { mastersOf, onNode } from './lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from './operator.ts'
 
 const logs = '/var/lib/dcos/mesos/master/replicated_log'
 
-describe('a backup of the registry', unless(labUnavailable({ s3: false })), () => {
+describe(`a backup of the registry of ${bestMesos()} Mesos`, unless(labUnavailable({ s3: false })), () => {
   let root = ''
   let lab: Lab
   let operator: Operator
@@ -23,7 +24,7 @@ describe('a backup of the registry', unless(labUnavailable({ s3: false })), () =
   beforeAll(async () => {
     root = mkdtempSync(join(tmpdir(), 'dcosctl-registry-'))
     mkdirSync(join(root, 'store'))
-    lab = await labUp({ dir: join(root, 'lab'), masters: 3, agents: 1, s3: false })
+    lab = await labUp({ dir: join(root, 'lab'), masters: 3, agents: 1, s3: false, mesos: bestMesos() })
     operator = operatorOf(lab, { file: { store: { directory: join(root, 'store') } } })
     await untilWell(operator)
     const { stdout } = await operator.dcosctl(['check', 'one-mesos-leader'])
@@ -99,5 +100,27 @@ describe('a backup of the registry', unless(labUnavailable({ s3: false })), () =
     await untilWell(operator)
 
     expect(await taken()).toMatchObject({ from: first, behind: [], stderr: '' })
+  })
+
+  test('restores the weight and the quota that a standby missed', unless(realMesosMissing()), async () => {
+    const mesos = (path: string, options = '') =>
+      onNode(lab, leader, `curl -fsSL ${options} http://${lab.node(leader).address}:5050${path}`)
+    const setWeight = (weight: number) => mesos('/weights', `-X PUT -d '[{"role":"shop","weight":${weight}}]'`)
+    const quota = { role: 'shop', guarantee: [{ name: 'cpus', type: 'SCALAR', scalar: { value: 1 } }] }
+    await setWeight(4)
+    await mesosOn(first, 'stop')
+    await setWeight(5)
+    await mesos('/quota', `-d '${JSON.stringify(quota)}'`)
+    await mesosOn(first, 'start')
+    await untilWell(operator)
+    expect((await taken()).from).not.toBe(first)
+    await setWeight(6)
+    await mesos('/quota/shop', '-X DELETE')
+
+    const restored = await operator.dcosctl(['restore', 'latest', '--only', 'replicated-log', '--confirm', 'lab'])
+
+    expect(restored.exit, restored.stderr).toBe(0)
+    expect(JSON.parse(await mesos('/weights'))).toEqual([{ role: 'shop', weight: 5 }])
+    expect(JSON.parse(await mesos('/quota'))).toMatchObject({ infos: [quota] })
   })
 })

@@ -1,23 +1,24 @@
 // @module-tag soak
-// Restarts on real hosts: one while dcosctl is killed, and one that Mesos would not accept.
+// Restarts on real hosts: while dcosctl is killed, that Mesos would not accept, and that lose an agent.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { bestMesos } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
 import { type Operator, operatorOf, untilWell } from './operator.ts'
 import { all, drive, untilTold } from './run-story.ts'
 
-describe('a restart', unless(labUnavailable({ s3: false })), () => {
+describe(`with ${bestMesos()} Mesos, a restart`, unless(labUnavailable({ s3: false })), () => {
   let folder = ''
   let lab: Lab
   let operator: Operator
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-restart-'))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 1, s3: false, mesos: bestMesos() })
     operator = operatorOf(lab)
     await untilWell(operator)
   })
@@ -70,5 +71,18 @@ describe('a restart', unless(labUnavailable({ s3: false })), () => {
 
     expect(resumed.exit, resumed.stderr).toBe(0)
     expect(await runs()).not.toBe(before)
+  })
+
+  test('of a master does not finish while an agent that was lost meanwhile is missing', async () => {
+    const typed = drive(operator, ['node', 'restart', 'm2', '--reason', 'a test', '--confirm', 'lab'])
+    await untilTold(typed, 'step-started', ({ part }) => part === 'masters/m2/restart')
+    await lab.node('a1').exec('systemctl stop dcos-mesos-slave')
+
+    expect((await typed.ended).exit, typed.output).toBe(20)
+    expect(JSON.stringify(all(await operator.journalOf(), 'gate-unwell').at(-1))).toMatch(/\ba1\b/)
+
+    await lab.node('a1').exec('systemctl start dcos-mesos-slave')
+    const resumed = await operator.dcosctl(['run', 'resume'])
+    expect(resumed.exit, resumed.stderr).toBe(0)
   })
 })
