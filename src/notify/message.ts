@@ -1,4 +1,4 @@
-// The JSON that webhooks receive. Chat services (Slack, Mattermost, Teams) show only `text`.
+// The JSON that webhooks receive. Chat services show only `text`.
 import { codeBefore } from '../base/errors.ts'
 import { type Begun, type Ended, type Moment, momentOf, secondsOf } from './night.ts'
 

@@ -5,6 +5,7 @@ import { Secret } from '../base/secret.ts'
 import type { AddressSource, ClusterFile, SecretSource } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { writeWhole } from '../files/whole-file.ts'
+import { bodyFor } from './chats.ts'
 import { type HttpNotification, type Retries, sendHttp } from './http-notification.ts'
 import { messageOf, testMessage } from './message.ts'
 import { metricsText } from './metrics.ts'
@@ -63,8 +64,12 @@ export const addressesOf = ({ webhook, ping }: Notify): Readonly<Record<string, 
 
 export const isSecretSource = (source: AddressSource): source is SecretSource => typeof source !== 'string'
 
-const toWebhook = ({ url }: NonNullable<Notify['webhook']>, json: object, post: SendOptions) =>
-  deliver('the webhook', 'notify.webhook.url', url, post, address => ({ url: address, method: 'POST', json }))
+const toWebhook = ({ url }: NonNullable<Notify['webhook']>, message: { readonly text: string }, post: SendOptions) =>
+  deliver('the webhook', 'notify.webhook.url', url, post, address => ({
+    url: address,
+    method: 'POST',
+    json: bodyFor(address.reveal(), message),
+  }))
 
 /** The convention of healthchecks.io and similar services. */
 const suffixes = { start: '/start', success: '', failure: '/fail' } as const
