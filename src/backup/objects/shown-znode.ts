@@ -1,7 +1,7 @@
 // Shows a znode in the manifest. Any client may have chosen its path, so it is cut and made readable.
 import { inShort } from '../../base/errors.ts'
-import type { LargestZnode } from '../../formats/zookeeper/check-snapshot.ts'
 import { renderPath } from '../../formats/zookeeper/print-tree.ts'
+import type { LargestZnode } from '../../formats/zookeeper/znode-sizes.ts'
 import type { ContentOf } from '../../store/content.ts'
 
 export const shownZnode = ({

@@ -4,11 +4,11 @@ import { createGunzip } from 'node:zlib'
 import { writeAndWait } from '../write-to-stream.ts'
 import type { Compression } from './choose-files.ts'
 import { DamagedFile } from './damage.ts'
-import type { ByteString } from './jute.ts'
 import { PLAIN_BYTES } from './read-pieces.ts'
 import { unsnappy } from './snappy.ts'
 import { decodeSnapshot, type SnapshotSeal } from './snapshot.ts'
 import { LatestZxid } from './snapshot-znode.ts'
+import { ZnodeSizes } from './znode-sizes.ts'
 
 export interface WholeSnapshot {
   readonly seal: SnapshotSeal
@@ -16,27 +16,21 @@ export interface WholeSnapshot {
   readonly latestSeen: bigint
   /** In ms, by the leaders' clocks. */
   readonly latestTime: number
-  readonly largest: LargestZnode
-}
-
-/** The znode with most data. */
-export interface LargestZnode {
-  readonly key: ByteString
-  readonly bytes: number
+  readonly sizes: ZnodeSizes
 }
 
 /** Throws `DamagedFile` if anything is wrong. */
 export async function checkSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<WholeSnapshot> {
   const latestSeen = new LatestZxid()
   let latestTime = 0
-  let largest: LargestZnode = { key: '', bytes: 0 }
+  const sizes = new ZnodeSizes()
   for await (const part of decodeSnapshot(bytes)) {
-    if (part.kind === 'sealed') return { seal: part.seal, latestSeen: latestSeen.zxid, latestTime, largest }
+    if (part.kind === 'sealed') return { seal: part.seal, latestSeen: latestSeen.zxid, latestTime, sizes }
     if (part.kind !== 'znodes') continue
     for (const znode of part.znodes) {
-      const { mtime, dataBytes } = znode
+      const { mtime } = znode
       if (mtime > latestTime) latestTime = mtime
-      if (dataBytes > largest.bytes) largest = { key: znode.key, bytes: dataBytes }
+      sizes.add(znode)
       latestSeen.see(znode)
     }
   }

@@ -1,13 +1,14 @@
 // Verifies a hot copy of ZooKeeper while it streams by.
 
 import { tarEntries } from '../tar.ts'
-import { checkSnapshot, type LargestZnode, plainSnapshot } from './check-snapshot.ts'
+import { checkSnapshot, plainSnapshot } from './check-snapshot.ts'
 import { dataFiles, higherZxid } from './choose-files.ts'
 import { DamagedFile, hex, type Note } from './damage.ts'
 import { ChainSoFar } from './follow-logs.ts'
 import { settledAfterOf } from './inspect.ts'
 import { applyTransaction } from './replay.ts'
 import { newTree, type Tree } from './tree.ts'
+import { type LargestZnode, ZnodeSizes } from './znode-sizes.ts'
 
 export interface ArchiveContents {
   readonly snapshotZxid: bigint
@@ -47,7 +48,7 @@ export async function decodeZookeeperArchive(
   { fuzzEnd }: ArchiveOptions,
 ): Promise<ArchiveContents> {
   const notes: Note[] = []
-  let snapshot: { file: string; zxid: bigint; znodes: number; largest: LargestZnode; latest: bigint } | undefined
+  let snapshot: { file: string; zxid: bigint; znodes: number; sizes: ZnodeSizes; latest: bigint } | undefined
   let chain: ChainSoFar | undefined
   let young: Tree | undefined
   for await (const entry of tarEntries(archive)) {
@@ -58,19 +59,22 @@ export async function decodeZookeeperArchive(
     const [log] = logs
     if (named) {
       if (snapshot) throw new Error(`the archive has a second snapshot, ${file}`)
-      snapshot = { file, zxid: named.zxid, znodes: 0, largest: { key: '', bytes: 0 }, latest: 0n }
+      snapshot = { file, zxid: named.zxid, znodes: 0, sizes: new ZnodeSizes(), latest: 0n }
       try {
         const whole = await checkSnapshot(plainSnapshot(bytes, named.compression))
-        const { seal, latestSeen, largest } = whole
+        const { seal, latestSeen, sizes } = whole
         const recorded = seal.digestZxid ?? 0n
-        snapshot = { ...snapshot, znodes: seal.znodes, largest, latest: higherZxid(recorded, latestSeen) }
+        snapshot = { ...snapshot, znodes: seal.znodes, sizes, latest: higherZxid(recorded, latestSeen) }
         const settledAfter = settledAfterOf(entry.header.mtime?.getTime(), whole)
         const tree = named.zxid === 0n && snapshot.latest === 0n ? newTree('3.4') : undefined
         young = tree
         chain = new ChainSoFar({
           base: named.zxid,
           settledAfter,
-          ...(tree && { onTransaction: transaction => applyTransaction(tree, transaction, '3.4') }),
+          onTransaction(transaction) {
+            sizes.apply(transaction.change)
+            if (tree) applyTransaction(tree, transaction, '3.4')
+          },
         })
       } catch (error) {
         if (!(error instanceof DamagedFile)) throw error
@@ -84,7 +88,7 @@ export async function decodeZookeeperArchive(
     for await (const _ of bytes);
   }
   if (!snapshot) throw new Error('there is no snapshot in the archive')
-  const { file, zxid, znodes, largest, latest } = snapshot
+  const { file, zxid, znodes, sizes, latest } = snapshot
   const end = fuzzEnd === 'at rest' ? latest : higherZxid(fuzzEnd, latest)
   const followed = chain?.result()
   const lastZxid = followed?.last ?? zxid
@@ -104,7 +108,7 @@ export async function decodeZookeeperArchive(
     snapshotZxid: zxid,
     znodesInSnapshot: znodes,
     znodesInLogs: young?.znodes.size,
-    largest: young ? largestIn(young) : largest,
+    largest: sizes.largest,
     firstZxid: followed?.first,
     lastZxid,
     records: followed?.records ?? 0,
@@ -112,15 +116,6 @@ export async function decodeZookeeperArchive(
     broken: followed?.end === 'broken',
     notes,
   }
-}
-
-function largestIn({ znodes }: Tree): LargestZnode {
-  let largest: LargestZnode = { key: '', bytes: 0 }
-  for (const handle of znodes.handles()) {
-    const bytes = znodes.dataBytes(handle)
-    if (bytes > largest.bytes) largest = { key: znodes.key(handle), bytes }
-  }
-  return largest
 }
 
 /** tar-stream goes to the next entry only when this one was read to its end. */

@@ -2,11 +2,11 @@
 // The first line names the zxid, which is known only at the end. Until then the lines wait here,
 // compressed.
 import { Failed } from '../../base/errors.ts'
-import type { LargestZnode } from '../../formats/zookeeper/check-snapshot.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { renderPath } from '../../formats/zookeeper/print-tree.ts'
 import { ownPath } from '../../formats/zookeeper/znode-path.ts'
+import type { LargestZnode } from '../../formats/zookeeper/znode-sizes.ts'
 import type { BatchClient } from '../batch/client.ts'
 import { ownerOf } from '../batch/stat.ts'
 import { serverPath } from '../protected-paths.ts'
