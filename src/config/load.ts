@@ -7,6 +7,7 @@ import type { z } from 'zod'
 import { because, DcosctlError, hasCode, wrongUsage } from '../base/errors.ts'
 import { readSmall } from '../files/small-file.ts'
 import { locatedText, type Path, sayPath } from '../formats/located-text.ts'
+import { withOddSpaces } from '../formats/odd-spaces.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { type CurrentUser, currentUser, isOurs, whyFoundIsUnsafe, whyNamedIsUnsafe } from './file-trust.ts'
 import { brokenRules, tooManyMasters } from './rules.ts'
@@ -38,7 +39,10 @@ export function parseClusterFile(text: string): Parsed {
   const parsed = clusterFileSchema.safeParse(located.value)
   const placed = (found: readonly { readonly path: Path; readonly says: string }[]) =>
     byLine(shortened(found, andMore).map(({ path, says }) => at(path, says)))
-  if (!parsed.success) return { findings: placed(parsed.error.issues.flatMap(mistakesOf)) }
+  if (!parsed.success) {
+    const mistakes = withOddSpaces(text, placed(parsed.error.issues.flatMap(mistakesOf)))
+    return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
+  }
   const broken = brokenRules(parsed.data)
   const wrong = broken.filter(({ isWarning }) => !isWarning)
   if (wrong.length > 0) return { findings: placed(wrong) }

@@ -1,5 +1,6 @@
 // Rules for the cluster file that a schema can't express. All of them are checked.
 import { isAddress } from '../cluster/node-name.ts'
+import { whyNoRecipient } from './age-recipient.ts'
 import type { ClusterFile } from './schema.ts'
 
 interface BrokenRule {
@@ -57,6 +58,12 @@ const storeSaysHowItIsEncrypted: Rule = ({ store, encryption }) =>
     ? [{ path: ['store'], says: 'needs `encryption:` beside it: a list of age recipients, or the word none' }]
     : []
 
+const recipientsAreValid: Rule = ({ encryption }) =>
+  (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
+    const says = whyNoRecipient(recipient)
+    return says === undefined ? [] : [{ path: ['encryption', index], says }]
+  })
+
 const retentionKeepsSomething: Rule = ({ retention }) =>
   retention && Object.values(retention.keep).every(wanted => wanted === 0)
     ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
@@ -66,6 +73,7 @@ const rules: readonly Rule[] = [
   numberOfMasters,
   uniqueNamesAndAddresses,
   storeSaysHowItIsEncrypted,
+  recipientsAreValid,
   retentionKeepsSomething,
 ]
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { because, wrongUsage } from '../base/errors.ts'
 import { Secret } from '../base/secret.ts'
-import { readSmallFile } from '../files/small-file.ts'
+import { readTypedFile } from '../files/small-file.ts'
 import type { SecretSource } from './schema.ts'
 
 const commandWithin = 30_000
@@ -20,7 +20,7 @@ export async function readSecret(what: string, source: SecretSource, environment
 async function readFrom(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<string> {
   try {
     if ('env' in source) return environment[source.env] ?? ''
-    if ('file' in source) return await readSmallFile(source.file, longestSecret)
+    if ('file' in source) return await readTypedFile(source.file, longestSecret)
     const { stdout } = await promisify(execFile)('/bin/sh', ['-c', source.command], { timeout: commandWithin })
     return stdout
   } catch (error) {

@@ -1,5 +1,6 @@
 // Parses YAML or JSON, and tells the line of each value.
 import { isMap, isScalar, LineCounter, parseDocument, visit } from 'yaml'
+import { withOddSpaces } from './odd-spaces.ts'
 
 export type Path = readonly PropertyKey[]
 
@@ -34,8 +35,10 @@ export function locatedText(text: string): LocatedText | { readonly mistakes: re
 function locatedDocument(text: string): ReturnType<typeof locatedText> {
   const lines = new LineCounter()
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: false })
+  // After a tab, the parser finds mistakes that are none.
+  const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
   const mistakes = [
-    ...document.errors.map(({ pos, code, message }) => ({
+    ...(tabs.length > 0 ? tabs : document.errors).map(({ pos, code, message }) => ({
       line: lines.linePos(pos[0]).line,
       says: code === 'MULTIPLE_DOCS' ? 'another document begins here; put it into a file of its own' : message,
     })),
@@ -44,7 +47,7 @@ function locatedDocument(text: string): ReturnType<typeof locatedText> {
       says: `${JSON.stringify(name)} is there twice`,
     })),
   ]
-  if (mistakes.length > 0) return { mistakes }
+  if (mistakes.length > 0) return { mistakes: withOddSpaces(text, mistakes) }
 
   const nodeAt = (path: Path): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
   const keyAt = (path: Path): unknown => {

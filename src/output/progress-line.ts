@@ -7,7 +7,7 @@ export interface ProgressLine {
 }
 
 export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
-  if (!stream.isTTY) return { show: () => undefined, close: () => undefined }
+  if (!stream.isTTY || process.env.TERM === 'dumb') return { show: () => undefined, close: () => undefined }
   const clear = '\r\u001b[K'
   return {
     show: text => void stream.write(clear + oneLine(text).slice(0, (stream.columns || 80) - 1)),

@@ -14,13 +14,23 @@ export function ageFor(recipients: readonly string[]): Encryption {
   }
 }
 
+/** age's own error would contain the key. */
+export function isIdentity(identity: Secret): boolean {
+  try {
+    new Decrypter().addIdentity(identity.reveal())
+    return true
+  } catch {
+    return false
+  }
+}
+
 /**
- * @param identity a private key, `AGE-SECRET-KEY-1…`
+ * @param identities private keys, `AGE-SECRET-KEY-1…`
  * @returns a decoder; it throws WrongIdentity, or another error for a damaged or truncated stream
  */
-export function ageDecrypter(identity: Secret): Decrypt {
+export function ageDecrypter(...identities: readonly Secret[]): Decrypt {
   const decrypter = new Decrypter()
-  decrypter.addIdentity(identity.reveal())
+  for (const identity of identities) decrypter.addIdentity(identity.reveal())
   return async function* open(encrypted) {
     yield* await decrypter.decrypt(ReadableStream.from(encrypted)).catch((error: unknown) => {
       // age-encryption 0.3 throws only plain Errors.

@@ -34,6 +34,13 @@ test.each([
   expect(seconds).toBeLessThan(1)
 })
 
+test.each(['[', '- ', '&a ', '? ', '"a"'])('4 MB of "%s" on one line are refused at once', piece => {
+  const { answer, seconds } = timed(() => parseClusterFile(piece.repeat(4e6 / piece.length)))
+
+  expect(answer).toMatchObject({ findings: [{ says: expect.stringContaining('too much for a cluster file') }] })
+  expect(seconds).toBeLessThan(3)
+})
+
 test('too many masters are one finding, whatever else is wrong with each', () => {
   const text = `${head}masters:\n${lines(5000, () => '  - {}\n')}`
 

@@ -1,11 +1,14 @@
 // The cluster file in the manual is valid, has every key, and states the real defaults.
+import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { parseClusterFile } from '../../src/config/load.ts'
 import { type ClusterFile, clusterFileSchema } from '../../src/config/schema.ts'
 import { fenced, page } from './pages.ts'
 
-const [example = ''] = fenced(page('runbooks/cluster-file.md'), 'yaml')
+const [printed = ''] = fenced(page('runbooks/cluster-file.md'), 'yaml')
+// The manual prints no valid key: whoever copied it could not open their backups.
+const example = printed.replace(/age1-\S+/, await identityToRecipient(await generateIdentity()))
 
 function parsed(text: string): ClusterFile {
   const result = parseClusterFile(text)
