@@ -17,6 +17,7 @@ import type { Role } from '../src/plan/actions.ts'
 import { PortClosed, TimeLimitPassed, Unreachable } from '../src/ssh/errors.ts'
 import type { Host, HttpRequest, RunOptions, ScriptResult, StreamOptions } from '../src/ssh/host.ts'
 import { masterFolderScript } from '../src/survey/mesos-data.ts'
+import { hostCausesScript } from '../src/survey/why-down.ts'
 import { FakeSteps } from './fake-steps.ts'
 import type { FakeCluster } from './fake-world.ts'
 import { type Json, objectAt, parseJson, textAt } from './lab/services/json.ts'
@@ -172,6 +173,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunO
   }
   if (script === nodeHostScript || script === hostBasicsScript) return said(hostOf(node, options.args))
   if (script.startsWith('head -c') && options.args?.[0]?.endsWith('/myid')) return said(`${node.myid}\n`)
+  if (script === hostCausesScript) return said(node.hostSays.join('\n'))
   if (script.includes('df -Pk')) return said(`${node.freeKib}\n`)
   if (script === masterHoldsScript) return said(hasOf(node))
   if (script === masterFolderScript) return said('/var/lib/dcos/mesos/master\n')

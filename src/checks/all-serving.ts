@@ -35,10 +35,9 @@ export const allServing: Ask<'all-serving'> = async ({ masters }, world) => {
   const details = [...others.map(({ says }) => says), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
   if (rows.length !== masters.length) details.push(`${exhibitor.says} knows ${rows.length} servers`)
   // A restart would begin the minute anew.
-  const [down] = others.filter(({ serves }) => !serves)
-  const remedy = down
-    ? await adviseOnZookeeper(world, down.node)
-    : others[0] && `wait a minute: ${exhibitor.says} looks again`
+  const down = others.filter(({ serves }) => !serves).map(({ node }) => node)
+  const remedy =
+    down.length > 0 ? await adviseOnZookeeper(world, down) : others[0] && `wait a minute: ${exhibitor.says} looks again`
   return {
     well: false,
     saw: `${well.length} of ${masters.length} serving: ${details.join(', ')}`,

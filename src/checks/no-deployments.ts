@@ -1,14 +1,20 @@
 // Checks that Marathon deploys nothing: upgrades during a deployment have broken its migrations.
 import { listSome } from '../cluster/list-some.ts'
+import { whyNoMarathon } from '../dcos/units.ts'
 import { deployments } from '../marathon/marathon.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
+import { provesDown } from '../survey/outage.ts'
 import { masterNames, serviceOn } from '../world/world.ts'
 import type { Ask } from './checker.ts'
 
 export const noDeployments: Ask<'no-deployments'> = async (_check, world) => {
   const wanted = 'no deployment'
-  const found = await firstThatAnswers(masterNames(world), node => deployments(serviceOn(world, node, 'marathon')))
+  const found = await firstThatAnswers(masterNames(world), node =>
+    deployments(serviceOn(world, node, 'marathon')),
+  ).catch((error: unknown) => {
+    throw error instanceof Error && provesDown(error) ? Object.assign(error, { remedy: whyNoMarathon }) : error
+  })
   if (found.length === 0) return { well: true, saw: 'none', wanted }
   const apps = [...new Set(found.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {

@@ -46,9 +46,9 @@ export const zookeeperQuorum: Ask<'zookeeper-quorum'> = async (
   )
   const mayLead = leaders.length === 0 && out.some(({ isUnknown }) => isUnknown)
   if (leaders.length !== 1 && !mayLead) said.push(`${leaders.length} leaders`)
-  const [first] = out
-  const restarted = first?.name ?? masters[0]
-  const remedy = first?.remedy ?? (restarted && (await adviseOnZookeeper(world, restarted)))
+  const down = out.filter(({ isUnknown }) => !isUnknown).map(({ name }) => name)
+  const unasked = out.find(({ isUnknown }) => isUnknown)
+  const remedy = unasked?.remedy ?? (unasked && down.length === 0 ? undefined : await adviseOnZookeeper(world, down))
   const unknown = leaders.length <= 1 && out.length > 0 && out.every(({ isUnknown }) => isUnknown)
   return { well: false, ...(unknown && { unknown }), saw: said.join('; '), wanted, ...(remedy && { remedy }) }
 }

@@ -1,11 +1,9 @@
 // What `dcosctl status` suggests to type next, the most urgent first. Pure.
 import { listAll } from '../cluster/list-some.ts'
-import { onlyOneOut } from '../cluster/zookeeper-members.ts'
-import { logsOf, units } from '../dcos/units.ts'
+import { logsOf, units, whyNoMarathon } from '../dcos/units.ts'
 import { previousRuns } from '../formats/cron-expression.ts'
 import { restoreAllLogs } from '../survey/lost-logs.ts'
 import { type Agents, type Answer, type Apps, type ClusterStatus, knownNow } from './cluster-status.ts'
-import { sayRebuild } from './rebuild-advice.ts'
 
 interface Seen extends Omit<ClusterStatus, 'next' | 'agents' | 'apps'> {
   readonly agents: Answer<Pick<Agents, 'active' | 'inactive' | 'unreachable' | 'refused'>>
@@ -23,9 +21,12 @@ export function whatNext(seen: Seen, lock: readonly string[], here: Here, now: D
   // A run stops services itself: wait for its end.
   if ('value' in seen.lock && seen.lock.value !== null) return lock
   if (seen.lostLogs.length > 0) return [restoreAllLogs]
-  if (isUnhealthy(seen)) return ['find out what is wrong:  dcosctl check', ...brokenZookeeper(seen)]
-  if (isHalfUpgraded(seen)) return ['masters run different versions; finish the upgrade:  dcosctl upgrade']
   const idle = seen.masters.flatMap(({ name, marathon }) => ('trouble' in marathon && marathon.isDown ? [name] : []))
+  // That explains why nobody lists the apps.
+  const hasNoMarathon = idle.length === seen.masters.length
+  if (isUnhealthy(seen) || ('trouble' in seen.apps && !hasNoMarathon)) return ['find out what is wrong:  dcosctl check']
+  if (hasNoMarathon) return [whyNoMarathon]
+  if (isHalfUpgraded(seen)) return ['masters run different versions; finish the upgrade:  dcosctl upgrade']
   if (idle.length > 0) return [`see why Marathon does not run there:  ${logsOf('marathon', ...idle)}`]
   const restore = lostApps(seen)
   // A backup taken now would become the newest one, without those apps.
@@ -33,8 +34,8 @@ export function whatNext(seen: Seen, lock: readonly string[], here: Here, now: D
 }
 
 /** `check` explains the details. */
-function isUnhealthy({ masters, agents, apps }: Seen): boolean {
-  const asked = [...masters.flatMap(({ version, zookeeper, mesos }) => [version, zookeeper, mesos]), agents, apps]
+function isUnhealthy({ masters, agents }: Seen): boolean {
+  const asked = [...masters.flatMap(({ version, zookeeper, mesos }) => [version, zookeeper, mesos]), agents]
   const notRecovered = masters.some(({ mesos }) => knownNow(mesos)?.includes('not recovered'))
   const { inactive = [], unreachable = [], refused = [] } = knownNow(agents) ?? {}
   const isAway = inactive.length + refused.length > 0 || unreachable.some(({ deactivated }) => !deactivated)
@@ -44,13 +45,6 @@ function isUnhealthy({ masters, agents, apps }: Seen): boolean {
 function isHalfUpgraded({ masters }: Seen): boolean {
   const versions = masters.flatMap(({ version }) => knownNow(version) ?? [])
   return new Set(versions.filter(version => version !== 'unknown')).size > 1
-}
-
-function brokenZookeeper({ masters }: Seen): readonly string[] {
-  if (masters.some(({ zookeeper }) => 'trouble' in zookeeper && !zookeeper.isDown)) return []
-  const node = onlyOneOut(masters.map(({ name, zookeeper }) => ({ name, mode: knownNow(zookeeper) })))
-  const isDown = masters.some(({ name, version }) => name === node && 'trouble' in version)
-  return node === undefined || isDown ? [] : [sayRebuild(node)]
 }
 
 function lostApps({ masters, apps, backup }: Seen): readonly string[] {

@@ -6,11 +6,12 @@ import { lockHeld } from '../lock/held.ts'
 import type { NodeName } from '../plan/types.ts'
 import { askNode } from '../survey/node.ts'
 import { provesDown } from '../survey/outage.ts'
+import { adviseOnHost, waitsForQuorum } from '../survey/why-down.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
 import { masterNames, type World } from '../world/world.ts'
 import type { CheckResult } from './check.ts'
 
-/** Empty if ZooKeeper is healthy, the other servers can't fill it, or the master itself is down. */
+/** Empty if ZooKeeper runs, the other servers can't fill it, or the master itself is at fault. */
 export async function rebuildAdvice(world: World, checks: readonly CheckResult[]): Promise<readonly string[]> {
   const isAbout = ({ id, healthy }: CheckResult) => !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
   if (!checks.some(isAbout)) return []
@@ -21,12 +22,12 @@ export async function rebuildAdvice(world: World, checks: readonly CheckResult[]
   // One that can't be asked may be healthy.
   const node = await Promise.all(asked).then(onlyOneOut, () => undefined)
   const isReached = node !== undefined && (await askNode(world, node).catch(() => undefined))
-  if (!isReached) return []
+  if (!isReached || (await waitsForQuorum(world, node)) || (await adviseOnHost(world, node))) return []
   // If nobody can say who holds the lock, the restore will find out.
   const lock = await lockHeld(world).catch(() => undefined)
   return [sayRebuild(node, lock !== undefined)]
 }
 
 /** A run that holds the lock must end first: it may have stopped the server. */
-export const sayRebuild = (node: NodeName, isLocked = false): string =>
-  `if ZooKeeper on ${node} doesn't recover, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`
+const sayRebuild = (node: NodeName, isLocked: boolean): string =>
+  `if ZooKeeper on ${node} reports damaged files, ${isLocked ? 'finish or abandon the current run, then ' : ''}rebuild it:  dcosctl restore --only zookeeper --node ${node}`

@@ -10,6 +10,7 @@ import type { Acceptance, NodeName } from '../plan/types.ts'
 import { whoLeads } from '../survey/leaders.ts'
 import { discoverAgents } from '../survey/mesos-leader.ts'
 import { askNode } from '../survey/node.ts'
+import { refusedAgents } from '../survey/refused-agents.ts'
 import { surveyMarathon } from '../survey/survey.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { type ChosenNodes, chooseNodes } from './choose-nodes.ts'
@@ -30,6 +31,12 @@ export async function planRestart(world: World, flags: RestartFlags, by: string)
   const accepted = masters.length > 0 && allMasters.length === 1 ? [acceptedOutage(flags, by)] : []
   const [leads, listed, marathon] = await Promise.all([whoLeads(world), discoverAgents(world), surveyMarathon(world)])
   const agents = listed.filter(({ name }) => chosen.has(name))
+  await refuseRefused(
+    world,
+    [...chosen].filter(
+      name => !masters.includes(name) && !agents.some(agent => agent.name === name && agent.standing === 'active'),
+    ),
+  )
   refuseUnregistered(chosen, [...masters, ...agents.map(({ name }) => name)])
   return restart({
     cluster: file.cluster,
@@ -46,6 +53,12 @@ export async function planRestart(world: World, flags: RestartFlags, by: string)
     patience: patienceOf(file),
     accepted,
   })
+}
+
+/** A restart does not help an agent that Mesos refuses. @throws DcosctlError REFUSED */
+async function refuseRefused(world: World, inactive: readonly NodeName[]): Promise<void> {
+  const [agent] = await refusedAgents(world, inactive)
+  if (agent) throw refused(`${agent.why}.`, agent.remedy)
 }
 
 /** The id that such an agent has to come back with is not known. @throws DcosctlError REFUSED */

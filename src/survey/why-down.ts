@@ -1,21 +1,58 @@
-// Suggests what to do about a ZooKeeper that is down: first look whether the node's disk is full.
+// Suggests what to do about ZooKeeper servers that are out of the quorum.
+import { setTimeout as pause } from 'node:timers/promises'
+import { readSaid, sayFunction } from '../dcos/said.ts'
 import { dcosData } from '../dcos/service-data.ts'
-import { restartOn } from '../dcos/units.ts'
+import { logOf, logsOf, restartOn } from '../dcos/units.ts'
 import type { NodeName } from '../plan/types.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { World } from '../world/world.ts'
+import { serverState, WaitsForQuorum } from './zookeeper-server.ts'
 
-/** Prints where the first file system with less than 1 MB is mounted. */
-const fullDiskScript = `df -Pk ${dcosData} / | awk 'NR > 1 && $4 < 1024 { print $6; exit }'`
+/** A disk is full below 1 MB. The unit does not start while the clock is not in sync (dcos/dcos#3594). */
+export const hostCausesScript = `${sayFunction}
+say full "$(df -Pk ${dcosData} / | awk 'NR > 1 && $4 < 1024 { print $6; exit }')"
+say clock "$(timeout 5 ${logOf('zookeeper')} --quiet --no-pager --output=cat --since='2 minutes ago' -n 20 2>/dev/null |
+  grep -m 1 'Time is not synchronized')"`
 
-export async function adviseOnZookeeper({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<string> {
-  const restart = restartOn(node, 'zookeeper')
+type Nodes = Pick<World, 'hosts'>
+
+/** What to do if the host is at fault. Neither a restart nor a rebuild helps then. */
+export async function adviseOnHost({ hosts }: Nodes, node: NodeName): Promise<string | undefined> {
   try {
     const host = await hosts.host(node)
-    const full = (await host.run(fullDiskScript, { as: 'login', within: 10_000 })).stdout.trim()
-    if (!full.startsWith('/')) return restart
-    return `on ${node}, free space, since the disk is full; what fills it:  sudo du -xhd 3 ${quoteIfNeeded(full)} | sort -h | tail`
+    const { value } = readSaid((await host.run(hostCausesScript, { as: 'root', within: 10_000 })).stdout)
+    const full = value('full')
+    if (full?.startsWith('/'))
+      return `on ${node}, free space, since the disk is full; what fills it:  sudo du -xhd 3 ${quoteIfNeeded(full)} | sort -h | tail`
+    return value('clock') && `on ${node}, synchronize the clock, and ZooKeeper starts by itself:  timedatectl status`
   } catch {
-    return restart // Other checks say why the node can't be asked.
+    return undefined // Other checks say why the node can't be asked.
   }
+}
+
+/** Milliseconds. Such a server answers at once; a frozen one was waited for already. */
+const answerWithin = 2000
+
+/** Whether the server runs, and only lacks the others. */
+export const waitsForQuorum = (world: Nodes, node: NodeName): Promise<boolean> =>
+  Promise.race([
+    serverState(world, node).then(
+      () => false,
+      (error: unknown) => error instanceof WaitsForQuorum,
+    ),
+    pause(answerWithin, false, { ref: false }),
+  ])
+
+/** When two of three servers are down, the third is out of the quorum too. It must not be restarted. */
+export async function adviseOnZookeeper(world: Nodes, out: readonly NodeName[]): Promise<string> {
+  const servers = await Promise.all(
+    out.map(async node => {
+      const [advice, waits] = await Promise.all([adviseOnHost(world, node), waitsForQuorum(world, node)])
+      return { node, advice, waits }
+    }),
+  )
+  const down = servers.find(({ waits }) => !waits)
+  if (down) return down.advice ?? restartOn(down.node, 'zookeeper')
+  const look = `ZooKeeper runs; see why it can't agree on a leader (ports 2888 and 3888):  ${logsOf('zookeeper', ...out)}`
+  return servers.find(({ advice }) => advice)?.advice ?? look
 }

@@ -20,6 +20,8 @@ const within = 10_000
 /** The server is starting, stopping, frozen or without a quorum. */
 export class ZooKeeperDown extends NodeError {}
 
+export class WaitsForQuorum extends ZooKeeperDown {}
+
 /** @throws ZooKeeperDown, and errors of the connection to the node */
 export const serverState = (world: Pick<World, 'hosts'>, node: NodeName): Promise<ServerState> =>
   asked(world, node, askSrvr)
@@ -52,7 +54,7 @@ function named(node: NodeName, error: unknown): NodeError {
     })
   const how =
     error instanceof NotServing ? 'has no quorum' : `does not answer: ${because(error).replace(/^(srvr|mntr): /, '')}`
-  return new ZooKeeperDown(node, {
+  return new (error instanceof NotServing ? WaitsForQuorum : ZooKeeperDown)(node, {
     what: `ZooKeeper on ${node} ${how}`,
     next: ['see why:  dcosctl check zookeeper-quorum'],
   })

@@ -56,7 +56,7 @@ test('the health checks, where a node or a service has trouble', () => {
   expect(next({ masters: [{ ...master, mesos: { value: 'standby, not recovered' } }] })).toEqual(check)
 })
 
-test('the rebuild of a ZooKeeper server that is broken alone, unless a run may have stopped it', () => {
+test('no rebuild of a ZooKeeper server: only the checks look whether its data may be at fault', () => {
   const [m1, m2, m3] = ['leader', undefined, 'follower'].map((mode, at) => ({
     ...master,
     name: `m${at + 1}`,
@@ -64,7 +64,7 @@ test('the rebuild of a ZooKeeper server that is broken alone, unless a run may h
   }))
   const masters = m1 && m2 && m3 ? [m1, m2, m3] : []
 
-  expect(next({ masters })).toMatch(/: {2}dcosctl restore --only zookeeper --node m2$/)
+  expect(next({ masters })).toBe('find out what is wrong:  dcosctl check')
   expect(next({ masters, lock: { value: 'upgrade 1 is running' } })).toBe('')
   expect(next({ masters: masters.slice(0, 2) })).not.toContain('restore')
   const unasked = masters.map(each => (each.name === 'm2' ? { ...each, zookeeper: { trouble: 'no login' } } : each))
@@ -75,6 +75,7 @@ test('a look into the log of a Marathon that is down, though another one leads',
   const down = { ...master, marathon: { trouble: 'nothing listens', isDown: true as const } }
 
   expect(next({ masters: [master, down] })).toMatch(/: {2}dcosctl node logs m1 --unit dcos-marathon$/)
+  expect(next({ masters: [down], apps: { trouble: 'no leader' } })).toMatch(/logs --masters --unit dcos-marathon$/)
 })
 
 test('the rest of an upgrade that was given up half way', () => {

@@ -13,7 +13,7 @@ test('where it is down on one master, the command names that one', async () => {
   fake.node('m2').zookeeper = 'closed'
 
   expect(await advice(fake)).toEqual([
-    "if ZooKeeper on m2 doesn't recover, rebuild it:  dcosctl restore --only zookeeper --node m2",
+    'if ZooKeeper on m2 reports damaged files, rebuild it:  dcosctl restore --only zookeeper --node m2',
   ])
 })
 
@@ -23,4 +23,28 @@ test('not where all are healthy, two are down, or the whole master is', async ()
   masterDown.node('m2').reachable = false
 
   for (const fake of [three(), twoDown, masterDown]) expect(await advice(fake)).toEqual([])
+})
+
+const remedyOf = async ({ world }: FakeWorld) =>
+  (await runHealthChecks(world, selectChecks('zookeeper-quorum', false)))[0]?.remedy
+
+test.each([
+  ['closed', 'full=/var/lib', 'on m2, free space'],
+  ['closed', 'clock=Time is not synchronized / marked as bad by the kernel.', 'on m2, synchronize the clock'],
+  ['not-serving', '', 'ports 2888 and 3888'],
+] as const)('a server that is %s (%s) is neither restarted nor rebuilt', async (state, host, remedy) => {
+  const fake = three()
+  fake.node('m2').zookeeper = state
+  fake.node('m2').hostSays = [host]
+
+  expect(await remedyOf(fake)).toContain(remedy)
+  expect(await advice(fake)).toEqual([])
+})
+
+test('the last server that runs is not the one to restart', async () => {
+  const fake = three()
+  fake.node('m1').zookeeper = 'not-serving'
+  for (const name of ['m2', 'm3']) fake.node(name).zookeeper = 'closed'
+
+  expect(await remedyOf(fake)).toMatch(/^on m2, see why/)
 })

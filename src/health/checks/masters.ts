@@ -3,7 +3,7 @@
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { counted, listSome } from '../../cluster/list-some.ts'
 import { majorityOf } from '../../cluster/zookeeper-members.ts'
-import { logOf } from '../../dcos/units.ts'
+import { logOf, whyNoMarathon } from '../../dcos/units.ts'
 import { type Metrics, overlayLogRecovered } from '../../mesos/master-metrics.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { onAnswering, valuesOf } from '../answers.ts'
@@ -83,8 +83,9 @@ export const frameworksConnected: HealthCheck = {
     const wanted = 'no framework disconnected or inactive'
     if (lostFrameworks.length === 0) return { well: true, saw: 'all are connected', wanted }
     const saw = `not connected: ${listSome(lostFrameworks)}`
+    if (lostFrameworks.includes('marathon')) return { well: false, saw, wanted, remedy: whyNoMarathon }
     const remedy = 'see why its scheduler does not run; if it was removed, clean up after it:  dcosctl frameworks list'
-    return { well: false, saw, wanted, remedy, ...(!lostFrameworks.includes('marathon') && { severity: 'warning' }) }
+    return { well: false, saw, wanted, remedy, severity: 'warning' }
   },
 }
 
