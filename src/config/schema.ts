@@ -70,6 +70,7 @@ export const clusterFileSchema = z.strictObject({
     identities: z.array(z.string().min(1)).default([]),
     knownHosts: z.array(z.string().min(1)).default([]),
     config: z.string().min(1).default('~/.ssh/config'),
+    jump: dial.jump,
     sudoPassword: secret.optional(),
     connectWithin: duration('20s'),
   }),

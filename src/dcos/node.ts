@@ -1,4 +1,5 @@
 // Asks a node for its version, role, identity and units, with one script.
+import { isIPv4 } from 'node:net'
 import { z } from 'zod'
 import { version } from '../plan/values.ts'
 import { clusterIdFile, versionFile } from './master-files.ts'
@@ -10,10 +11,16 @@ import { activePackagesScript } from './upgrade-script.ts'
 export const brokenSwapScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
 [ -e /opt/mesosphere/active ] || say swap 'active is missing'`
 
+export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
+
+/** Many guides take the last word of `ip route get`, which is `0` since iproute2 appends "uid 0". */
+export const sayNoAddress = (printed: string | undefined): string =>
+  printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
+
 /** dcos/dcos: upgrades replace `/opt/mesosphere` and keep `/var/lib/dcos`. */
 export const nodeScript = `
 ${sayFunction}
-say detect_ip "$(/opt/mesosphere/bin/detect_ip 2>/dev/null)"
+say detect_ip "$(${detectIpFile} 2>/dev/null)"
 say addresses "$(hostname -I 2>/dev/null)"
 say roles "$(ls /etc/mesosphere/roles 2>/dev/null)"
 say cluster_id "$(cat /${clusterIdFile} 2>/dev/null)"
@@ -90,7 +97,9 @@ export function identityProblems(node: NodeStatus, meant: ExpectedNode): readonl
   const wrong: string[] = []
   const isAddress =
     node.detectIp === undefined ? node.addresses.includes(meant.address) : node.detectIp === meant.address
-  if (!isAddress)
+  if (!isAddress && node.detectIp !== undefined && !isIPv4(node.detectIp))
+    wrong.push(`its ${detectIpFile} prints ${sayNoAddress(node.detectIp)}`)
+  else if (!isAddress)
     wrong.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${meant.address}`)
   const roles = meant.role === 'master' ? ['master'] : ['slave', 'slave_public']
   const [own, ...others] = node.roles

@@ -39,15 +39,21 @@ export async function writeNew(path: string, text: string): Promise<void> {
 }
 
 function clusterFileText(
-  { clusterId, clusterName, masters, agents, access }: DiscoveredCluster,
+  { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
   name: string | undefined,
 ): string {
   const discovered = stringify({
     cluster: { name: name ?? nameFrom(clusterName), id: clusterId },
-    masters: masters.map(({ name: its, address, host }) => ({ name: its, address, ...(host ? { host } : {}) })),
+    masters: masters.map(({ name: its, address, host }) => ({
+      name: its,
+      address,
+      host,
+      ...(address === jumpMaster && { jump: 'none' }),
+    })),
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
     ssh: {
       ...(access.user ? { user: access.user } : {}),
+      ...(access.jump ? { jump: access.jump } : {}),
       ...(access.identities.length > 0 ? { identities: [...access.identities] } : {}),
       ...(access.knownHosts.length > 0 ? { knownHosts: [...access.knownHosts] } : {}),
     },

@@ -1,5 +1,6 @@
 // Discovers the nodes of a cluster from one of its masters.
 
+import { isIPv4 } from 'node:net'
 import { because, DcosctlError } from '../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { toOperatorError } from '../cli/operator-error.ts'
@@ -7,18 +8,21 @@ import { isAddress, namesOf } from '../cluster/node-name.ts'
 import { compareNames } from '../cluster/ranks.ts'
 import { clusterStatus } from '../dcos/exhibitor.ts'
 import { clusterIdFile } from '../dcos/master-files.ts'
-import { type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
+import { detectIpFile, nodeScript, readNode, sayNoAddress } from '../dcos/node.ts'
 import { isStrictScript, noStrictMode } from '../dcos/strict-mode.ts'
 import { registeredAgents } from '../mesos/agents.ts'
 import { clusterName, leaderAccordingTo } from '../mesos/master.ts'
-import type { Host } from '../ssh/host.ts'
+import { SudoRefused } from '../ssh/errors.ts'
+import type { Host, RunAs } from '../ssh/host.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { bootstrapName, serviceOn } from '../world/world.ts'
-import { type Access, type Connections, connectToHosts } from './trust-hosts.ts'
+import { type Access, Logins, throwFirst } from './logins.ts'
 
 export interface Input extends Access {
   /** The host to ask first. */
   readonly master: string
+  /** Where confirmed keys are saved. */
+  readonly newKnownHosts: string
 }
 
 interface FoundNode {
@@ -39,15 +43,23 @@ export interface DiscoveredCluster {
   readonly masters: readonly FoundNode[]
   readonly agents: readonly FoundNode[]
   readonly access: Access
+  /** The address of the master through which the other nodes are reached. */
+  readonly jumpMaster: string | undefined
 }
 
 const within = 30_000
 
 /** @throws DcosctlError REFUSED if the host is no DC/OS master, or a node can't be reached */
-export const discover = (input: Input, say: (text: string) => void): Promise<DiscoveredCluster> =>
-  ask(input, say).catch((error: unknown) => {
+export async function discover(input: Input, say: (text: string) => void): Promise<DiscoveredCluster> {
+  const logins = new Logins(input.master, input, input.newKnownHosts, say)
+  try {
+    return await ask(logins, say)
+  } catch (error) {
     throw withoutClusterFile(toOperatorError(error), input.master)
-  })
+  } finally {
+    await logins.close()
+  }
+}
 
 /** Other commands, which errors usually recommend, need the file that was not written. */
 function withoutClusterFile(error: Error, master: string): Error {
@@ -59,94 +71,84 @@ function withoutClusterFile(error: Error, master: string): Error {
   return new DcosctlError(code, { what: message, ...(state && { state }), next: advice, cause: error })
 }
 
-async function ask(input: Input, say: (text: string) => void): Promise<DiscoveredCluster> {
-  let access: Access = input
-  const meet = async (targets: readonly string[]) => {
-    const met = await connectToHosts(access, targets, say)
-    access = met.access
-    return met
-  }
-  const reach = async (targets: readonly string[]) => {
-    const { hosts, absent } = await meet(targets)
-    if (absent.size === 0) return hosts
-    await hosts.close()
-    throw [...absent.values()][0]
-  }
+async function ask(hosts: Logins, say: (text: string) => void): Promise<DiscoveredCluster> {
+  const first = hosts.first.name
+  say(`Asking ${first} …`)
+  const host = await hosts.reachFirst()
+  const as = await whoAsks(host, say)
+  const { clusterId, detectIp } = await askMaster(host, as)
+  if ((await host.run(isStrictScript, { as, within })).exit === 0) throw refuse(noStrictMode)
+  if (detectIp !== first) await hosts.reachFirst(detectIp)
+  const rows = await clusterStatus(serviceOn({ hosts }, first, 'exhibitor'))
+  const addresses = [...new Set([...rows.map(({ hostname }) => hostname), detectIp])]
+  say(`Masters: ${addresses.join(', ')}.`)
 
-  say(`Asking ${input.master} …`)
-  const first = await reach([input.master])
-  try {
-    const host = await first.host(input.master)
-    const { clusterId, detectIp } = requireMaster(input.master, await askNode(host))
-    if ((await host.run(isStrictScript, { as: 'root', within })).exit === 0) throw refuse(noStrictMode)
-    const via = { hosts: first }
-    const rows = await clusterStatus(serviceOn(via, input.master, 'exhibitor'))
-    const addresses = rows.map(({ hostname }) => hostname)
-    if (!addresses.includes(detectIp)) addresses.push(detectIp)
-    say(`Masters: ${addresses.join(', ')}.`)
-
-    const dialled = addresses.map(address => ({ address, target: address === detectIp ? input.master : address }))
-    const all = await reach(dialled.map(({ target }) => target))
-    try {
-      const masters = await mapParallel(dialled, nodesAtOnce, async ({ address, target }) => {
-        const host = await all.host(target)
-        const { clusterId: its } = requireMaster(target, await askNode(host))
-        if (its !== clusterId) throw refuse(`${target} belongs to cluster ${its}, ${input.master} to ${clusterId}.`)
-        return { hostname: await hostName(host), address, ...(target === address ? {} : { host: target }) }
-      })
-      const leader = (await leaderAccordingTo(serviceOn({ hosts: all }, input.master, 'mesos'))) ?? detectIp
-      const leaderTarget = dialled.find(({ address }) => address === leader)?.target ?? input.master
-      const mesos = serviceOn({ hosts: all }, leaderTarget, 'mesos')
-      const [name, listed] = await Promise.all([clusterName(mesos), registeredAgents(mesos)])
-      say(`Agents: ${listed.length}.`)
-      // Of an agent that Mesos waits for, it knows only the name that the agent chose.
-      const there = listed.map(({ address }) => address).filter(isAddress)
-      if (there.length < listed.length)
-        say(`Not added to the file, because Mesos still waits for them: ${listed.length - there.length}.`)
-      const agents = await discoverAgents(there, meet, say)
-      const names = namesOf([...masters, ...agents], [bootstrapName])
-      const named = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
-        nodes
-          .map(({ hostname, ...node }) => ({ name: names.get(node.address) ?? hostname, ...node }))
-          .toSorted((a, b) => compareNames(a.name, b.name))
-      return {
-        clusterId,
-        clusterName: name,
-        masters: named(masters),
-        agents: named(agents),
-        access,
-      }
-    } finally {
-      await all.close()
-    }
-  } finally {
-    await first.close()
+  throwFirst(await hosts.reachOthers(addresses.filter(address => address !== detectIp)))
+  const nameOf = (address: string) => (address === detectIp ? first : address)
+  const masters = await mapParallel(addresses, nodesAtOnce, async address => {
+    const master = await hosts.host(nameOf(address))
+    const its = await askMaster(master, as)
+    if (its.clusterId !== clusterId)
+      throw refuse(`${master.name} belongs to cluster ${its.clusterId}, ${first} to ${clusterId}.`)
+    if (its.detectIp !== address)
+      throw wrongAddress(master.name, `${its.detectIp}, but the other masters know it as ${address}`)
+    return { hostname: await hostName(master), address, ...(master.name === address ? {} : { host: master.name }) }
+  })
+  const leader = await leaderAccordingTo(serviceOn({ hosts }, first, 'mesos'))
+  const mesos = serviceOn({ hosts }, nameOf(addresses.find(address => address === leader) ?? detectIp), 'mesos')
+  const [name, listed] = await Promise.all([clusterName(mesos), registeredAgents(mesos)])
+  say(`Agents: ${listed.length}.`)
+  const agents = await discoverAgents(
+    hosts,
+    listed.map(({ address }) => address),
+    say,
+  )
+  const names = namesOf([...masters, ...agents], [bootstrapName])
+  const named = (nodes: readonly SeenNode[]): readonly FoundNode[] =>
+    nodes
+      .map(({ hostname, ...node }) => ({ name: names.get(node.address) ?? hostname, ...node }))
+      .toSorted((a, b) => compareNames(a.name, b.name))
+  const jumpMaster = hosts.first.jump === 'none' ? detectIp : undefined
+  return {
+    clusterId,
+    clusterName: name,
+    masters: named(masters),
+    agents: named(agents),
+    access: hosts.access,
+    jumpMaster,
   }
 }
 
 /** Unreachable agents are left out: dcosctl finds them through Mesos, by Mesos' name. */
 async function discoverAgents(
-  addresses: readonly string[],
-  meet: (targets: readonly string[]) => Promise<Connections>,
+  hosts: Logins,
+  listed: readonly string[],
   say: (text: string) => void,
 ): Promise<SeenNode[]> {
-  const { hosts, absent } = await meet(addresses)
-  for (const [address, why] of absent)
+  // Of an agent that Mesos waits for, it knows only the name that the agent chose.
+  const addresses = listed.filter(isAddress)
+  if (addresses.length < listed.length)
+    say(`Not added to the file, because Mesos still waits for them: ${listed.length - addresses.length}.`)
+  const failures = await hosts.reachOthers(addresses)
+  for (const [address, why] of failures)
     say(`Not added to the file, because it can't be reached: ${address}: ${because(why)}`)
-  const there = addresses.filter(address => !absent.has(address))
-  try {
-    return await mapParallel(there, nodesAtOnce, async address => ({
-      hostname: await hostName(await hosts.host(address)),
-      address,
-    }))
-  } finally {
-    await hosts.close()
-  }
+  const reached = addresses.filter(address => !failures.has(address))
+  return mapParallel(reached, nodesAtOnce, async address => ({
+    hostname: await hostName(await hosts.host(address)),
+    address,
+  }))
 }
 
-async function askNode(host: Host): Promise<NodeStatus> {
-  const { stdout } = await host.run(nodeScript, { as: 'root', within })
-  return readNode(stdout)
+/** Only the cluster file can say where the password for sudo is, so init has to do without. */
+async function whoAsks(host: Host, say: (text: string) => void): Promise<RunAs> {
+  try {
+    await host.run('true', { as: 'root', within })
+    return 'root'
+  } catch (error) {
+    if (!(error instanceof SudoRefused)) throw error
+    say([`Note: ${error.message}. Before other commands:`, ...error.next].join('\n  * '))
+    return 'login'
+  }
 }
 
 /** Without the domain. */
@@ -154,16 +156,17 @@ async function hostName(host: Host): Promise<string> {
   return (await host.run('hostname -s', { as: 'login', within })).stdout.trim()
 }
 
-function requireMaster(target: string, said: NodeStatus): { readonly clusterId: string; readonly detectIp: string } {
-  const { roles, clusterId, detectIp } = said
+async function askMaster(host: Host, as: RunAs): Promise<{ readonly clusterId: string; readonly detectIp: string }> {
+  const { roles, clusterId, detectIp } = readNode((await host.run(nodeScript, { as, within })).stdout)
   if (!roles.includes('master'))
-    throw refuse(`${target} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)
-  if (!clusterId || !detectIp) {
-    throw refuse(
-      `${target} can't be identified: ${clusterId ? 'detect_ip prints nothing' : `/${clusterIdFile} is missing`}.`,
-    )
-  }
+    throw refuse(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)
+  if (!clusterId) throw refuse(`${host.name} can't be identified: /${clusterIdFile} is missing.`)
+  if (!detectIp || !isIPv4(detectIp)) throw wrongAddress(host.name, sayNoAddress(detectIp))
   return { clusterId, detectIp }
 }
 
-const refuse = (what: string): DcosctlError => new DcosctlError('REFUSED', { what, state: 'Nothing was written.' })
+const wrongAddress = (node: string, printed: string): DcosctlError =>
+  refuse(`detect_ip on ${node} prints ${printed}.`, `on ${node}, correct ${detectIpFile}`)
+
+const refuse = (what: string, ...next: readonly string[]): DcosctlError =>
+  new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })

@@ -1,6 +1,7 @@
 // Connects to an SSH server: TCP or a tunnel, host key, login.
 import type { Duplex } from 'node:stream'
 import ssh2, { type Algorithms, type AnyAuthMethod, type ServerHostKeyAlgorithm } from 'ssh2'
+import { hasCode } from '../base/errors.ts'
 import { fingerprint } from '../formats/ssh-key.ts'
 import { SshConnection } from './connection.ts'
 import { HostKeyChanged, HostKeyUnknown, LoginRefused, type NodeError, Unreachable } from './errors.ts'
@@ -36,7 +37,7 @@ export interface Keepalive {
 }
 
 /** AES-GCM is about twice as fast as CTR with a MAC. EL7's OpenSSH 7.4 has it. */
-export const ciphers: NonNullable<Algorithms['cipher']> = [
+const ciphers: NonNullable<Algorithms['cipher']> = [
   'aes128-gcm@openssh.com',
   'aes256-gcm@openssh.com',
   'aes128-ctr',
@@ -52,9 +53,9 @@ const algorithmsOf: Readonly<Record<string, ServerHostKeyAlgorithm[]>> = {
   'ecdsa-sha2-nistp521': ['ecdsa-sha2-nistp521'],
   'ssh-rsa': ['rsa-sha2-512', 'rsa-sha2-256', 'ssh-rsa'],
 }
-export const hostKeyTypes: readonly string[] = Object.keys(algorithmsOf)
+const hostKeyTypes: readonly string[] = Object.keys(algorithmsOf)
 
-export function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
+function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
   return hostKeyTypes.filter(type => types.includes(type)).flatMap(type => algorithmsOf[type] ?? [])
 }
 
@@ -82,7 +83,7 @@ export function dial(target: SshTarget, pulse: Keepalive, tunnel?: Duplex): Prom
         new Unreachable(target.name, {
           what: `${where(target)} can't be reached by SSH: ${why}`,
           state: notAsked,
-          next: [`see why:  ${sshLine(target)}`],
+          next: [`see why:  ${sshLine(target)}`, ...(hasCode(cause, 'ECONNRESET') ? [afterPenalty] : [])],
           cause,
         }),
     )
@@ -152,6 +153,8 @@ function* loginMethods(target: SshTarget, tried: string[]): Generator<AnyAuthMet
   yield { type: 'agent', username, agent }
 }
 
+const afterPenalty = 'if logins just failed, wait a minute: OpenSSH 9.8 and newer then blocks your address'
+
 const notAsked = 'Nothing was run on it.'
 
 const sshLine = ({ host, port, user }: SshTarget): string => `ssh -p ${port} ${user}@${host} true`
@@ -195,13 +198,14 @@ function keyRefusal(target: SshTarget, key: Buffer): NodeError | undefined {
     case 'known':
       return undefined
     case 'unknown': {
+      const offered = { host: target.host, port: target.port, key }
       const authority = target.known.find(({ marker }) => marker === 'cert-authority')
       if (authority)
-        return new HostKeyUnknown(target.name, {
+        return new HostKeyUnknown(target.name, offered, {
           what: `${authority.where} trusts ${where(target)} by @cert-authority, which dcosctl does not support; it shows ${shown}`,
           next: trustKey(target, key),
         })
-      return new HostKeyUnknown(target.name, {
+      return new HostKeyUnknown(target.name, offered, {
         what: `no key of ${where(target)} is in ${target.knownHostsFile}; it shows ${shown}`,
         state: notAsked,
         next: trustKey(target, key),

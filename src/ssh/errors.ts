@@ -24,8 +24,21 @@ export class TimeLimitPassed extends NodeError {}
 
 export class Aborted extends NodeError {}
 
+export interface OfferedKey {
+  readonly host: string
+  readonly port: number
+  /** In wire format. */
+  readonly key: Buffer
+}
+
 /** No key for this host in known_hosts. */
-export class HostKeyUnknown extends NodeError {}
+export class HostKeyUnknown extends NodeError {
+  readonly offered: OfferedKey
+  constructor(node: string, offered: OfferedKey, ending: Ending) {
+    super(node, ending)
+    this.offered = offered
+  }
+}
 
 /** known_hosts has another key for this host, or revokes this one. */
 export class HostKeyChanged extends NodeError {}

@@ -20,6 +20,11 @@ const boot = [
 
 export type Sudo = 'none' | 'without-password' | 'with-password'
 
+const sudoPrompt = 'dcosctl-password:'
+
+/** Its complaint about a wrong password can be configured (badpass_message, insults); our prompt can't. */
+export const sudoAsksAgain = (stderr: string): boolean => stderr.split(sudoPrompt).length > 2
+
 /** LC_ALL=C keeps sudo's errors in English, so that we can recognize them. */
 export function commandLine(token: string, sudo: Sudo): string {
   const shell = `/bin/sh -c ${quote(boot)} dcosctl ${token}`
@@ -29,7 +34,7 @@ export function commandLine(token: string, sudo: Sudo): string {
     case 'without-password':
       return `exec env LC_ALL=C sudo -n -- ${shell}`
     case 'with-password':
-      return `exec env LC_ALL=C sudo -S -p ${quote('')} -- ${shell}`
+      return `exec env LC_ALL=C sudo -S -p ${sudoPrompt} -- ${shell}`
   }
 }
 

@@ -3,7 +3,7 @@ import type { Secret } from '../base/secret.ts'
 import { ConnectedHost } from './connected-host.ts'
 import type { SshConnection } from './connection.ts'
 import { dial, type Keepalive, type SshTarget } from './dial.ts'
-import { NotSupported } from './errors.ts'
+import { LoginRefused, NotSupported } from './errors.ts'
 import type { Host, Hosts } from './host.ts'
 import { Relays } from './relays.ts'
 import { type NodeToReach, routeTo, type SshSettings } from './route.ts'
@@ -31,6 +31,9 @@ export const defaultKeepalive: Keepalive = { connectWithin: 20_000, keepaliveEve
 export function openHosts(options: HostsOptions): Hosts {
   return new SharedHosts(options)
 }
+
+/** In ms. OpenSSH 9.8 counts 5 s for each refused login, and blocks the address from 15 s on (PerSourcePenalties). */
+const refusalKept = 10_000
 
 interface Reached {
   readonly line: SshConnection
@@ -128,7 +131,7 @@ class SharedHosts implements Hosts {
     return line
   }
 
-  /** Returns what is there or being made, unless its connection dropped. Failures are not kept. */
+  /** Returns what is there or being made, unless its connection dropped. Of failures, only a refused login is kept. */
   async #shared<T>(
     kept: Map<string, Promise<T>>,
     key: string,
@@ -148,7 +151,9 @@ class SharedHosts implements Hosts {
     try {
       return await made
     } catch (error) {
-      if (kept.get(key) === made) kept.delete(key)
+      const forget = () => kept.get(key) === made && kept.delete(key)
+      if (error instanceof LoginRefused) setTimeout(forget, refusalKept).unref()
+      else forget()
       throw error
     }
   }

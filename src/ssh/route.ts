@@ -6,7 +6,8 @@ import { NotSupported } from './errors.ts'
 import { defaultIdentityFiles, expandTilde, type Identity } from './identities.ts'
 import { keysFor } from './known-hosts.ts'
 import { type HostSettings, parseJump, RefusedDirective, settingsFor } from './ssh-config.ts'
-import type { SshFiles } from './ssh-files.ts'
+import { type SshFiles, sshFiles } from './ssh-files.ts'
+import { expandTokens } from './tokens.ts'
 
 export interface NodeToReach {
   readonly name: string
@@ -25,6 +26,8 @@ export interface SshSettings {
   readonly identities: readonly string[]
   /** In addition to those of ~/.ssh/config and the usual ones. `init` adds keys to the first. */
   readonly knownHosts: readonly string[]
+  /** For nodes without one of their own. */
+  readonly jump?: string | undefined
   /** Path of an ssh_config file, which need not exist. */
   readonly config: string
   /** Path of the SSH agent's socket ($SSH_AUTH_SOCK). */
@@ -39,7 +42,7 @@ export async function routeTo(node: NodeToReach, ssh: SshSettings, files: SshFil
   try {
     const config = await files.text(expandTilde(ssh.config))
     const settings = read(config, ssh, files, node.host, node.user ?? ssh.user)
-    const jumps = jumpsOf(node.jump) ?? settings.proxyJump ?? []
+    const jumps = jumpsOf(node.jump ?? ssh.jump) ?? settings.proxyJump ?? []
     const way: SshTarget[] = []
     for (const jump of jumps) {
       const { host, user, port } = parseJump(jump)
@@ -47,48 +50,89 @@ export async function routeTo(node: NodeToReach, ssh: SshSettings, files: SshFil
       if (through.proxyJump?.length && way.length === 0)
         throw new NotSupported(node.name, {
           what: `the jump host ${host} of ${node.name} has a ProxyJump of its own`,
-          next: [`write the complete route: \`jump: ${through.proxyJump.join(',')},${jumps.join(',')}\``],
+          next: [
+            through.proxyJump.some(next => parseJump(next).host === host)
+              ? `keep it from jumping through itself: in ~/.ssh/config, add !${host} to the Host line above that ProxyJump`
+              : `write the complete route: \`jump: ${through.proxyJump.join(',')},${jumps.join(',')}\``,
+          ],
         })
-      way.push(await target(host, host, { user: user ?? through.user, port }, through, ssh, files))
+      way.push(await target(host, host, { user: user ?? through.user, port, isJump: true }, through, ssh, files))
     }
     return [
       ...way,
       await target(node.name, node.host, { user: node.user ?? ssh.user, port: node.port }, settings, ssh, files),
     ]
   } catch (error) {
-    if (error instanceof RefusedDirective)
-      throw new NotSupported(node.name, { what: error.message, next: [error.instead] })
-    if (error instanceof NotSupported) throw error
-    const what = `can't find a way to reach ${node.name}: ${error instanceof Error ? error.message : String(error)}`
-    throw new NotSupported(node.name, { what, cause: error })
+    throw notSupported(node.name, error)
   }
 }
 
 async function target(
   name: string,
   dialled: string,
-  own: { readonly user?: string | undefined; readonly port?: number | undefined },
+  own: { readonly user?: string | undefined; readonly port?: number | undefined; readonly isJump?: true },
   settings: HostSettings,
   ssh: SshSettings,
   files: SshFiles,
 ): Promise<SshTarget> {
-  const host = settings.hostName ?? dialled
-  const port = own.port ?? settings.port ?? 22
-  const configured = [...ssh.identities, ...settings.identityFiles]
-  const identities = await Promise.all((configured.length ? configured : defaultIdentityFiles).map(files.identity))
-  const missing = (identity: Identity) => identity.unusable?.includes('ENOENT') && identity.publicKey === undefined
-  const knownHosts = [...ssh.knownHosts, ...(settings.userKnownHostsFiles ?? usualKnownHosts), ...globalKnownHosts]
+  const login = loginOf(dialled, settings, own)
+  const { host, port, user } = login
+  const expand = (path: string) => expandTokens(path, login)
+  const configured = [...new Set([...ssh.identities, ...settings.identityFiles.map(expand)])]
+  // As with `ssh -i KEY -J HOST`, the key of the nodes does not replace the usual ones for a jump host.
+  const usual = (own.isJump ? settings.identityFiles : configured).length === 0 ? defaultIdentityFiles : []
+  const exists = (identity: Identity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
+  // Host keys are always checked, so they need a place even with `UserKnownHostsFile /dev/null`.
+  const kept = settings.userKnownHostsFiles?.filter(file => file !== '/dev/null' && file !== 'none').map(expand)
+  const knownHosts = [...ssh.knownHosts, ...(kept?.length ? kept : usualKnownHosts), ...globalKnownHosts]
+  const agent = agentOf(expand(settings.identityAgent ?? 'SSH_AUTH_SOCK'), ssh.agent)
   return {
     name,
     host,
     port,
-    user: own.user ?? settings.user ?? userInfo().username,
-    identities: configured.length ? identities : identities.filter(identity => !missing(identity)),
+    user,
+    identities: [
+      ...(await Promise.all(configured.map(files.identity))),
+      ...(await Promise.all(usual.map(files.identity))).filter(exists),
+    ],
     identitiesOnly: settings.identitiesOnly,
-    ...(ssh.agent ? { agent: ssh.agent } : {}),
+    ...(agent ? { agent } : {}),
     known: keysFor((await Promise.all(knownHosts.map(files.knownKeys))).flat(), host, port),
     knownHostsFile: knownHosts[0] ?? '~/.ssh/known_hosts',
   }
+}
+
+const loginOf = (alias: string, settings: HostSettings, own: Pick<NodeToReach, 'user' | 'port'>) => ({
+  alias,
+  host: settings.hostName ?? alias,
+  port: own.port ?? settings.port ?? 22,
+  user: own.user ?? settings.user ?? userInfo().username,
+})
+
+/** ssh_config(5), IdentityAgent. */
+function agentOf(setting: string, usual: string | undefined): string | undefined {
+  if (setting === 'none') return undefined
+  if (/^\$?SSH_AUTH_SOCK$/.test(setting)) return usual
+  return setting.startsWith('$') ? process.env[setting.slice(1)] : expandTilde(setting)
+}
+
+/** What ~/.ssh/config says about a host. @throws NotSupported */
+export async function configuredFor(host: string, ssh: SshSettings): Promise<HostSettings> {
+  const files = sshFiles()
+  try {
+    const settings = read(await files.text(expandTilde(ssh.config)), ssh, files, host, ssh.user)
+    const login = loginOf(host, settings, ssh)
+    return { ...settings, identityFiles: settings.identityFiles.map(path => expandTokens(path, login)) }
+  } catch (error) {
+    throw notSupported(host, error)
+  }
+}
+
+function notSupported(node: string, error: unknown): NotSupported {
+  if (error instanceof RefusedDirective) return new NotSupported(node, { what: error.message, next: [error.instead] })
+  if (error instanceof NotSupported) return error
+  const what = `can't find a way to reach ${node}: ${error instanceof Error ? error.message : String(error)}`
+  return new NotSupported(node, { what, cause: error })
 }
 
 const usualKnownHosts: readonly string[] = ['~/.ssh/known_hosts', '~/.ssh/known_hosts2']

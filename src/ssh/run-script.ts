@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import type { Secret } from '../base/secret.ts'
 import type { Limits, SshConnection } from './connection.ts'
 import { endOfOutput, type NodeError, ScriptFailed, StrangeAnswer } from './errors.ts'
-import { commandLine, payload, type Sudo, unframer } from './framing.ts'
+import { commandLine, payload, type Sudo, sudoAsksAgain, unframer } from './framing.ts'
 import type { RunAs } from './host.ts'
 import { scriptAsUser } from './other-user.ts'
 import { sudoRefusal } from './sudo.ts'
@@ -117,7 +117,7 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
     if (!err.begun) noise = Buffer.concat([noise, chunk]).subarray(-stderrKept)
     stderr = Buffer.concat([stderr, err.take(chunk)]).subarray(-stderrKept)
     // otherwise sudo would wait for another password
-    if (!err.begun && /try again/i.test(noise.toString())) channel.end()
+    if (!err.begun && sudoAsksAgain(noise.toString())) channel.end()
   })
   let signalled: string | undefined
   channel.on('exit', (_code: number | null, signal?: string) => {

@@ -9,6 +9,7 @@ export interface HostSettings {
   readonly port?: number
   readonly identityFiles: readonly string[]
   readonly identitiesOnly: boolean
+  readonly identityAgent?: string
   /** Nearest first; undefined if not configured, empty for `none`. */
   readonly proxyJump?: readonly string[]
   readonly userKnownHostsFiles?: readonly string[]
@@ -23,10 +24,15 @@ export interface ConfigFiles {
 const refused: Readonly<Record<string, string>> = {
   proxycommand: 'use ProxyJump, or `jump:` in the cluster file',
   certificatefile: 'certificates are not supported: use a plain key or an agent that holds one',
-  canonicalizehostname: 'write full host names into the cluster file',
+  canonicalizehostname: 'set `CanonicalizeHostname no` for your nodes, and use their full names',
   hostkeyalias: 'put the key into known_hosts under the name that is dialled',
   knownhostscommand: 'put the keys into a known_hosts file',
 }
+
+const followed = /^(hostname|user|port|identityfile|identitiesonly|identityagent|proxyjump|userknownhostsfile)$/
+
+/** Whether a block is about a host. We run no `Match exec`: that matters only if the block sets something that we need. */
+type Applies = boolean | { readonly dependsOn: string }
 
 /** The same limit as in ssh (readconf.c, READCONF_MAX_DEPTH). */
 const deepestInclude = 16
@@ -48,40 +54,47 @@ export function settingsFor(text: string, host: string, user: string, files: Con
   const found = new Map<string, string[][]>()
   const first = (name: string): readonly string[] | undefined => found.get(name)?.[0]
 
-  const applies = (line: Line, active: boolean): boolean => {
-    if (!active || !('param' in line)) return false
-    if (/^host$/i.test(line.param)) return glob(valuesOf(line), host)
-    if (!('criteria' in line)) return false
-    return Object.entries(line.criteria).every(([criterion, wanted]) => {
-      const patterns = typeof wanted === 'string' ? wanted : wanted.map(({ val }) => val).join(',')
-      switch (criterion.toLowerCase()) {
-        case 'all':
-          return true
-        case 'host':
-          return glob(patterns, first('hostname')?.[0] ?? host)
-        case 'originalhost':
-          return glob(patterns, host)
-        case 'user':
-          return glob(patterns, first('user')?.[0] ?? user)
-        default:
-          throw new RefusedDirective(`Match ${criterion}`, 'use Host, or Match host', host)
-      }
-    })
+  const matches = (criterion: string, patterns: string): boolean | undefined => {
+    if (criterion.startsWith('!')) {
+      const result = matches(criterion.slice(1), patterns)
+      return result === undefined ? undefined : !result
+    }
+    if (criterion === 'all') return true
+    if (criterion === 'host') return glob(patterns, first('hostname')?.[0] ?? host)
+    if (criterion === 'originalhost') return glob(patterns, host)
+    return criterion === 'user' ? glob(patterns, first('user')?.[0] ?? user) : undefined
   }
 
-  const walk = (lines: readonly Line[], active: boolean, depth: number): void => {
+  const applies = (line: Extract<Line, { param: string }>): Applies => {
+    if (!('criteria' in line)) return glob(valuesOf(line), host)
+    let result: Applies = true
+    for (const [criterion, wanted] of Object.entries(line.criteria)) {
+      const patterns = typeof wanted === 'string' ? wanted : wanted.map(({ val }) => val).join(',')
+      const match = matches(criterion.toLowerCase(), patterns)
+      if (match === false) return false
+      if (match === undefined) result = { dependsOn: criterion }
+    }
+    return result
+  }
+
+  const walk = (lines: readonly Line[], active: Applies, depth: number): void => {
+    if (!active) return
     if (depth > deepestInclude)
       throw new Failed(`~/.ssh/config includes itself, or nests deeper than ${deepestInclude} files`)
     for (const line of lines) {
       if (line.type !== LineType.DIRECTIVE) continue
+      const name = line.param.toLowerCase()
       if ('config' in line) {
-        walk(line.config, applies(line, active), depth)
-      } else if (/^include$/i.test(line.param)) {
-        const included = active ? valuesOf(line).flatMap(pattern => files.include(pattern)) : []
+        const inner = applies(line)
+        walk(line.config, inner === true ? active : inner, depth)
+      } else if (name === 'include') {
+        const included = valuesOf(line).flatMap(pattern => files.include(pattern))
         for (const file of included) walk(SSHConfig.parse(file.text), active, depth + 1)
-      } else if (active) {
-        const name = line.param.toLowerCase()
+      } else if (active === true) {
         found.set(name, [...(found.get(name) ?? []), valuesOf(line)])
+      } else if (!found.has(name) && (followed.test(name) || Object.hasOwn(refused, name))) {
+        const instead = `limit that block to other hosts, or set ${line.param} for ${host} above it`
+        throw new RefusedDirective(`Match ${active.dependsOn}`, instead, host)
       }
     }
   }
@@ -97,6 +110,7 @@ export function settingsFor(text: string, host: string, user: string, files: Con
     ...optional('port', portOf(first('port')?.[0])),
     identityFiles: (found.get('identityfile') ?? []).flat(),
     identitiesOnly: first('identitiesonly')?.[0]?.toLowerCase() === 'yes',
+    ...optional('identityAgent', first('identityagent')?.[0]),
     ...optional('proxyJump', jumpsOf(first('proxyjump')?.join(''))),
     ...optional('userKnownHostsFiles', first('userknownhostsfile')),
   }

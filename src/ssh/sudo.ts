@@ -1,6 +1,6 @@
 // Explains sudo's errors, and how to fix them.
 import { SudoRefused } from './errors.ts'
-import type { Sudo } from './framing.ts'
+import { type Sudo, sudoAsksAgain } from './framing.ts'
 import { quote } from './quote.ts'
 
 /**
@@ -11,7 +11,8 @@ export function sudoRefusal(node: string, user: string, sudo: Sudo, said: string
   if (sudo === 'none') return undefined
   const refuse = (what: string, ...next: string[]) =>
     new SudoRefused(node, { what, state: 'Nothing was run there.', next })
-  const put = (line: string) => `on ${node}, as root, allow it:  echo ${quote(line)} >>/etc/sudoers.d/dcosctl`
+  // Files are read in alphabetical order, and the last line wins.
+  const put = (line: string) => `on ${node}, as root, allow it:  echo ${quote(line)} >>/etc/sudoers.d/zz-dcosctl`
   const allow = put(`${user} ALL=(ALL) NOPASSWD: ALL`)
   if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(said))
     return refuse(`${user} may not use sudo on ${node}`, allow)
@@ -20,7 +21,7 @@ export function sudoRefusal(node: string, user: string, sudo: Sudo, said: string
       `sudo on ${node} requires a terminal for ${user} (requiretty), which dcosctl never opens`,
       put(`Defaults:${user} !requiretty`),
     )
-  if (sudo === 'with-password' && /try again|incorrect password|password attempt|no password was provided/i.test(said))
+  if (sudo === 'with-password' && (sudoAsksAgain(said) || /incorrect password|no password was provided/i.test(said)))
     return refuse(
       `sudo on ${node} does not take the password given for ${user}`,
       'correct what `ssh.sudoPassword` in the cluster file points to',

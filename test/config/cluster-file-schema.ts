@@ -19,6 +19,7 @@ const descriptions: Readonly<Record<string, string>> = {
   ssh: 'How to log in to the nodes. Everything else comes from ~/.ssh/config.',
   'ssh.identities': 'Private key files. Default: the keys that ssh would use.',
   'ssh.knownHosts': 'Files with host keys, in addition to the usual ones.',
+  'ssh.jump': 'The jump host for all hosts without one of their own: user@host:port.',
   'ssh.config': 'The SSH configuration to read.',
   'ssh.sudoPassword': "Where the sudo password is read from. Leave it out if sudo doesn't ask.",
   'ssh.connectWithin': 'How long a connection may take, such as 20s.',

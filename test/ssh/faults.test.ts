@@ -64,9 +64,10 @@ async function simulatedSudo(body: string): Promise<Readonly<Record<string, stri
 
 const asksForPassword = `tries=3
 while [ $tries -gt 0 ]; do
+  printf %s "$3" >&2
   IFS= read -r said || { echo "sudo: no password was provided" >&2; exit 1; }
   [ "$said" = right ] && break
-  tries=$((tries - 1)); echo "Sorry, try again." >&2
+  tries=$((tries - 1)); echo "A badpass_message of this site." >&2
 done
 [ $tries -gt 0 ] || { echo "sudo: 3 incorrect password attempts" >&2; exit 1; }`
 
@@ -231,6 +232,14 @@ test('a login that no key opens says what was tried; an encrypted key names ssh-
   expect(refusal).toBeInstanceOf(LoginRefused)
   expect(refusal.message).toContain(`${stranger.file} was not accepted`)
   expect(refusal.message).toContain(`ssh-add ${locked.file}`)
+})
+
+test('a refused login is not repeated at once: newer OpenSSH would block the address', async () => {
+  const { hosts } = await open({ identities: [(await makeKey(folder.path, 'stranger')).file] })
+
+  const refusal = await hosts.host('m1').catch(error => error)
+
+  await expect(hosts.host('m1')).rejects.toBe(refusal)
 })
 
 test('a sudo that requires a password gets it on stdin, and it is seen nowhere', async () => {

@@ -10,7 +10,6 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { HostKeyUnknown, NotSupported, PortClosed, SshConnectionLost } from '../../src/ssh/errors.ts'
 import type { Host, Hosts } from '../../src/ssh/host.ts'
 import { quote } from '../../src/ssh/quote.ts'
-import { scanHostKey } from '../../src/ssh/scan-host-key.ts'
 import { unless } from '../needs.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
 import { reach } from './reach.ts'
@@ -200,20 +199,6 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     expect(Buffer.concat(await stdout.toArray())).toEqual(Buffer.alloc(5_000_000))
   })
 
-  test('host keys are shown with the fingerprint that ssh-keygen prints, and fit into known_hosts', async () => {
-    const keys = await scanHostKey({ host: '127.0.0.1', port: plain.port, within: 5_000 })
-
-    const wire = hostKey.public.split(' ')[1] ?? ''
-    const expected = createHash('sha256').update(Buffer.from(wire, 'base64')).digest('base64').replace(/=+$/, '')
-    expect(keys).toEqual([
-      {
-        type: 'ssh-ed25519',
-        fingerprint: `SHA256:${expected}`,
-        line: `[127.0.0.1]:${plain.port} ssh-ed25519 ${wire}\n`,
-      },
-    ])
-  })
-
   test('a host without a line in known_hosts is refused, and the error shows its fingerprint and the line to add', async () => {
     const other = await makeKey(folder.path, 'other_key')
     const own = await temporaryFolder()
@@ -227,7 +212,10 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const refusal = await strict.host('m1').catch(error => error)
 
     expect(refusal).toBeInstanceOf(HostKeyUnknown)
-    expect(refusal.message).toMatch(/ssh-ed25519 SHA256:/)
+    const wire = Buffer.from(hostKey.public.split(' ')[1] ?? '', 'base64')
+    const fingerprint = createHash('sha256').update(wire).digest('base64').replace(/=+$/, '')
+    expect(refusal.message).toContain(`ssh-ed25519 SHA256:${fingerprint}`)
+    expect(refusal.offered).toEqual({ host: '127.0.0.1', port: plain.port, key: wire })
     const line = `[127.0.0.1]:${plain.port} ${hostKey.public.split(' ').slice(0, 2).join(' ').trim()}`
     expect(refusal.next.at(-1)).toContain(`echo '${line}' >>${own.path}/known_hosts`)
     await strict.close()

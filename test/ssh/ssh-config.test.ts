@@ -72,6 +72,19 @@ test('Match exec is refused without running anything', () => {
   expect(() => read('Match exec "touch /tmp/never"\n  User x', 'm1')).toThrow('Match exec')
 })
 
+test.each([
+  'Match host * exec "gpg-connect-agent UPDATESTARTUPTTY /bye"',
+  'Match exec "onsubnet --not 10.0.230." host office\n  HostName office.example',
+  'Match final all\n  GSSAPIAuthentication yes',
+  'Match !host m1\n  User other',
+])('a block that changes nothing for this host is not in the way: %j', block => {
+  expect(read(`${block}\nHost m1\n  User core`, 'm1')).toEqual({
+    user: 'core',
+    identityFiles: [],
+    identitiesOnly: false,
+  })
+})
+
 test('jump hosts are read in all of ssh’s notations', () => {
   expect(parseJump('bastion')).toEqual({ host: 'bastion' })
   expect(parseJump('me@bastion:2222')).toEqual({ host: 'bastion', user: 'me', port: 2222 })
