@@ -53,7 +53,8 @@ test('init gives each node another name, whatever they call themselves, and the 
       clusterName: 'orchard',
       masters: found.slice(0, 3),
       agents: found.slice(3),
-      access: { user: 'core', identities: [], knownHosts: [], newKnownHosts: '' },
+      access: { user: 'core', identities: [], knownHosts: [] },
+      jumpMaster: undefined,
     },
     { name: undefined, schema: '/opt/dcosctl/cluster-file.schema.json' },
   )
