@@ -22,4 +22,6 @@ process.stdout.on('error', error => {
   throw error
 })
 const { execute } = await import('@oclif/core')
-await execute({ dir: import.meta.url })
+const typed = process.argv.slice(2)
+const args = typed[0] === 'help' ? [...typed.slice(1).filter(word => !word.startsWith('-')), '--help'] : typed
+await execute({ args, dir: import.meta.url })

@@ -34,7 +34,7 @@ ${exitList({ CHECK_FAILED: 'at least one check failed' })}`
     }),
     'fail-on': Flags.option({
       options: ['error', 'warning', 'note'] as const,
-      description: 'lowest severity that makes the command fail',
+      description: 'exit with 3 from this severity on',
       default: 'error' as const,
     })(),
     format: Flags.option({

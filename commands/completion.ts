@@ -7,9 +7,10 @@ export default class Completion extends BaseCommand {
   static override examples = [
     { description: 'In ~/.bashrc:', command: 'source <(<%= config.bin %> completion bash)' },
     { description: 'In ~/.zshrc, after compinit:', command: 'source <(<%= config.bin %> completion zsh)' },
+    { description: 'In ~/.config/fish/config.fish:', command: '<%= config.bin %> completion fish | source' },
   ]
   static override args = {
-    shell: Args.string({ description: 'your shell', options: ['bash', 'zsh'], required: true }),
+    shell: Args.string({ description: 'your shell', options: ['bash', 'zsh', 'fish'], required: true }),
   }
 
   async run() {
@@ -17,7 +18,7 @@ export default class Completion extends BaseCommand {
     const { completionScript } = await import('../src/cli/completion.ts')
     const { healthChecks } = await import('../src/health/checks/index.ts')
     const script = completionScript(
-      args.shell === 'zsh',
+      args.shell,
       this.config.commands.map(({ id, flags }) => ({ words: id.split(':'), flags: Object.keys(flags) })),
       healthChecks.map(({ id }) => id),
     )

@@ -14,7 +14,7 @@ What you can restore with --only:
   path:/PATH       one znode and everything below it, while ZooKeeper runs
   replicated-log   the Mesos registry and overlay state; stops all Mesos masters
   marathon         all Marathon apps and pods
-  marathon:/GROUP  the apps and pods of one group
+  marathon:/ID     one app, or the apps and pods of one group
   metronome        all Metronome jobs
 
 With --node, zookeeper and replicated-log rebuild a single master from the others. That needs no backup and loses nothing.
@@ -44,12 +44,17 @@ ${runExits}`
       description: 'name of a backup, "latest", or a plan file saved with --out; not needed with --node',
     }),
   }
+  static override usage = [
+    'restore BACKUP --only WHAT [--how HOW] [--plan [--out FILE]]',
+    'restore --only zookeeper|replicated-log --node MASTER',
+    'restore PLANFILE [--confirm CLUSTER]',
+  ]
   static override flags = {
     ...runFlags,
     only: Flags.string({ description: 'what to restore, see below', helpValue: 'WHAT' }),
     ...planFileFlags,
     at: Flags.string({
-      description: "restore the state at this zxid or time (default: the newest in the backup's logs)",
+      description: 'restore the state at this zxid or time (default: the end of the backup)',
       helpValue: 'ZXID|TIME',
     }),
     into: Flags.string({ description: 'with --only path:…: restore to this path instead', helpValue: '/PATH' }),

@@ -13,6 +13,7 @@ export default class Status extends BaseCommand {
     },
   ]
 
+  static override usage = 'status [--watch [--every TIME] | --json | --html FILE]'
   static override flags = {
     watch: Flags.boolean({
       description: 'keep the page open and up to date; Ctrl-C quits',

@@ -26,6 +26,7 @@ ${runExits}`
   static override args = {
     planfile: textArgument({ description: 'plan file saved with --out (default: make a new plan)' }),
   }
+  static override usage = ['upgrade [--script-url URL] [--plan [--out FILE]]', 'upgrade PLANFILE [--confirm CLUSTER]']
   static override flags = {
     ...runFlags,
     ...planFileFlags,

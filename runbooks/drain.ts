@@ -106,6 +106,8 @@ export function drainAgents(options: DrainOptions): DcosPlan {
 }
 
 export interface ActivateOptions extends Options {
+  /** Agents whose hosts did not answer. */
+  readonly silent?: readonly string[]
   readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStanding }[]
 }
 
@@ -116,6 +118,9 @@ export function activateAgents(options: ActivateOptions): DcosPlan {
     ...common(options, 'activate-agents', `Activate ${names} of ${cluster.name}`),
     notes: [
       `Now: ${agents.map(({ name, standing }) => `${name} ${standing}`).join(', ')}.`,
+      ...(options.silent ?? []).map(
+        name => `${name} does not answer over SSH. If it is off, switch it on first: Mesos may not have noticed yet.`,
+      ),
       'Tasks that run elsewhere stay there. New ones may start on these agents.',
     ],
     stages: stages(

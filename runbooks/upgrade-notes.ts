@@ -9,6 +9,11 @@ import { ranges } from '../src/plan/ranges.ts'
 import { notes } from '../src/plan/words.ts'
 import { releaseNotes } from './release-notes.ts'
 
+export const titleOfUpgrade = ({ cluster, masters, agents }: Facts, { from, to }: UpgradeScript): string =>
+  [...masters, ...agents].every(({ version }) => version === to)
+    ? `Check ${cluster.name}: all nodes run DC/OS ${to} already, nothing will be upgraded`
+    : `Upgrade ${cluster.name} from DC/OS ${from} to ${to}`
+
 export function notesOfUpgrade({ masters, agents, marathon }: Facts, script: UpgradeScript): readonly string[] {
   const already = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
   return notes(

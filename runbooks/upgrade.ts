@@ -16,7 +16,7 @@ import {
   type Waits,
   type Work,
 } from './node-by-node.ts'
-import { notesOfConfiguration, notesOfUpgrade } from './upgrade-notes.ts'
+import { notesOfConfiguration, notesOfUpgrade, titleOfUpgrade } from './upgrade-notes.ts'
 
 export interface UpgradeOptions {
   readonly script: UpgradeScript
@@ -47,7 +47,7 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
     onFailure: 'pause',
     cluster: facts.cluster,
     title: isUpgrade
-      ? `Upgrade ${facts.cluster.name} from DC/OS ${script.from} to ${script.to}`
+      ? titleOfUpgrade(facts, script)
       : `Install a new configuration of DC/OS ${script.to} on ${facts.cluster.name}`,
     notes: isUpgrade ? notesOfUpgrade(facts, script) : notesOfConfiguration(facts),
     accepted: options.accepted,

@@ -28,7 +28,7 @@ ${exitList({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
     live: Flags.boolean({ description: 'check all running apps, or whether the apps in the files fit the agents' }),
     'fail-on': Flags.option({
       options: ['error', 'warning', 'note'] as const,
-      description: 'lowest severity that makes the command fail',
+      description: 'exit with 3 from this severity on',
       default: 'warning' as const,
     })(),
     fix: Flags.boolean({

@@ -39,8 +39,7 @@ ${exitList({
     }),
     ...acceptFlags(['no-majority-lock', 'single-master-outage']),
     unattended: Flags.boolean({
-      description:
-        'for cron: fail at once if anything would need a prompt; skip if the previous backup is still running on this host; afterwards, record numbers for `check --since`',
+      description: 'for cron: never ask, and skip if the previous backup is still running',
     }),
     'skip-if-busy': Flags.boolean({
       description: 'skip the backup if an upgrade or restore is running',

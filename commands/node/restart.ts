@@ -14,7 +14,7 @@ ${runExits}`
   static override examples = [
     {
       description: 'Show the order, without changing anything:',
-      command: "<%= config.bin %> node restart --masters --reason 'new certificates' --plan",
+      command: '<%= config.bin %> node restart --masters --plan',
     },
     "<%= config.bin %> node restart a1 a2 --reason 'more memory for Mesos'",
   ]
@@ -24,7 +24,7 @@ ${runExits}`
     ...runFlags,
     masters: Flags.boolean({ description: 'all masters' }),
     agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
-    reason: Flags.string({ description: 'why; recorded in the plan and the journal', required: true }),
+    reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
     ...planFlag,
     accept: Flags.string({
       description: 'accept that the cluster is down while its only master restarts',

@@ -20,7 +20,8 @@ export async function planRollback(world: World, app: string): Promise<DcosPlan>
   if (!beside || version === undefined)
     throw refused(
       `${app} has no unfinished deployment.`,
-      'to return to an older version, deploy its file:  dcosctl apps apply FILE',
+      `return to its version in a backup:  dcosctl restore BACKUP --only marathon:${app} --how overwrite --plan`,
+      'or deploy its file:  dcosctl apps apply FILE',
     )
   const balancers = balancersAmong(await liveApps(world))
   const underWay = await deploymentsOf(marathon, 'app', besideId(app))

@@ -1,11 +1,11 @@
-// The completion script for bash and zsh. It never starts dcosctl, so Tab is instant.
+// The completion scripts for bash, zsh and fish. They never start dcosctl, so Tab is instant.
 
 interface Completed {
   readonly words: readonly string[]
   readonly flags: readonly string[]
 }
 
-export function completionScript(isZsh: boolean, commands: readonly Completed[], checks: readonly string[]): string {
+export function completionScript(shell: string, commands: readonly Completed[], checks: readonly string[]): string {
   const after = new Map<string, Set<string>>()
   const add = (path: string, word: string) => after.set(path, (after.get(path) ?? new Set()).add(word))
   for (const { words, flags } of commands) {
@@ -13,6 +13,38 @@ export function completionScript(isZsh: boolean, commands: readonly Completed[],
     for (const flag of flags) add(words.join(' '), `--${flag}`)
   }
   for (const check of checks) add('check', check)
+  return shell === 'fish' ? forFish(after) : forBash(after, shell === 'zsh')
+}
+
+/** By the words that were typed so far. */
+type NextWords = ReadonlyMap<string, ReadonlySet<string>>
+
+function forFish(after: NextWords): string {
+  const cases = [...after].map(
+    ([path, words]) => `    case '${path}'; printf '%s\\n' ${[...words].toSorted().join(' ')}`,
+  )
+  return `function __dcosctl
+  set -l path
+  for word in (commandline -opc)[2..-1]
+    contains -- (string join -- ' ' $path $word) '${[...after.keys()].join("' '")}'; or break
+    set -a path $word
+  end
+  switch "$path"
+${cases.join('\n')}
+  end
+  switch "$path"
+    case 'run *' 'backup *' restore
+      set -l state $XDG_STATE_HOME $HOME/.local/state
+      for run in $state[1]/dcosctl/*/runs/*
+        string match -r -- '(?<=/)[0-9TZa-f-]+$' $run
+      end
+  end
+end
+complete -c dcosctl -f -a '(__dcosctl)'
+`
+}
+
+function forBash(after: NextWords, isZsh: boolean): string {
   const cases = [...after].map(([path, words]) => `    '${path}') words='${[...words].toSorted().join(' ')}' ;;`)
   return `${isZsh ? 'autoload -U +X bashcompinit && bashcompinit\n' : ''}_dcosctl() {
   local at=1 path='' next words

@@ -40,6 +40,14 @@ export function noCommand(typed: readonly string[], ids: readonly string[]): Dco
   )
 }
 
+/** What other tools call our flags. */
+const otherWords: ReadonlyMap<string, string> = new Map([
+  ['--dry-run', '--plan'],
+  ['--dryrun', '--plan'],
+  ['--yes', '--confirm'],
+  ['-y', '--confirm'],
+])
+
 interface Typed {
   /** Of the command that was found: `backup`. */
   readonly id: string
@@ -54,13 +62,8 @@ export function mistyped(error: Error, { id, flags, ids }: Typed): DcosctlError 
   // By their messages: a bundle renames classes.
   if ('flags' in error && Array.isArray(error.flags) && error.message.startsWith('Nonexistent flag')) {
     const unknown = error.flags.map(String)
-    const meant = unknown.flatMap(
-      flag =>
-        closest(
-          flag,
-          flags.map(known => `--${known}`),
-        ) ?? [],
-    )
+    const known = flags.map(flag => `--${flag}`)
+    const meant = unknown.flatMap(flag => closest(otherWords.get(flag.replace(/=.*/, '')) ?? flag, known) ?? [])
     const next = meant.length === 0 ? [] : [`did you mean ${meant.join(' and ')}?`]
     return usage(`Unknown flag: ${unknown.join(', ')}.`, ...next)
   }
@@ -71,5 +74,6 @@ export function mistyped(error: Error, { id, flags, ids }: Typed): DcosctlError 
       ? noCommand([...id.split(':'), ...surplus], ids)
       : usage(`Unexpected argument: ${surplus.join(' ')}.`)
   }
-  return undefined
+  const missing = [...error.message.matchAll(/Missing required flag ([a-z-]+)/g)].map(([, flag]) => `--${flag}`)
+  return 'oclif' in error && missing.length > 0 ? usage(`This command needs ${missing.join(' and ')}.`) : undefined
 }

@@ -1,7 +1,5 @@
 // Flags and exit codes of the commands that start or resume a run.
 import { Flags } from '@oclif/core'
-import { exitCodes } from '../base/errors.ts'
-import { exitList } from './base-command.ts'
 
 const progressKinds = ['tty', 'plain', 'jsonl'] as const
 export type ProgressKind = (typeof progressKinds)[number]
@@ -37,13 +35,8 @@ export const planFileFlags = {
   }),
 }
 
-export const runExits = exitList(
-  Object.fromEntries(
-    Object.entries(exitCodes)
-      .filter(([, { exit }]) => exit >= exitCodes.REFUSED.exit)
-      .map(([code, { means }]) => [code, means]),
-  ),
-)
+export const runExits =
+  'Exits with 10 or 11 if it is refused, and with 20 to 24 if it pauses. See "Exit codes" in the manual.'
 
 /** `--accept NAME=REASON`. `names`: all that exist, if there are only a few. */
 export const acceptFlags = (names?: readonly string[]) => ({

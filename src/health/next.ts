@@ -3,6 +3,7 @@ import { listAll } from '../cluster/list-some.ts'
 import { logsOf, units, whyNoMarathon } from '../dcos/units.ts'
 import { previousRuns } from '../formats/cron-expression.ts'
 import { restoreAllLogs } from '../survey/lost-logs.ts'
+import { howToNameStore } from '../world/open-store.ts'
 import { type Agents, type Answer, type Apps, type ClusterStatus, knownNow } from './cluster-status.ts'
 
 interface Seen extends Omit<ClusterStatus, 'next' | 'agents' | 'apps'> {
@@ -12,6 +13,7 @@ interface Seen extends Omit<ClusterStatus, 'next' | 'agents' | 'apps'> {
 
 interface Here {
   readonly host: string
+  readonly hasStore: boolean
   /** The schedule of backups in the cluster file. */
   readonly cron: string | undefined
 }
@@ -62,14 +64,16 @@ function lostApps({ masters, apps, backup }: Seen): readonly string[] {
   ]
 }
 
-function backups({ backup, nightly }: Seen, { cron, host }: Here, now: Date): readonly string[] {
-  if ('trouble' in backup) return ['see what to do about the backups:  dcosctl backup list']
+function backups({ backup, nightly }: Seen, { cron, host, hasStore }: Here, now: Date): readonly string[] {
+  if ('trouble' in backup) return hasStore ? ['see what to do about the backups:  dcosctl backup list'] : howToNameStore
   const { newest, passedOver } = backup.value
   if (!newest || Date.parse(newest.finished) < secondLast(cron, now).getTime()) {
     const there = newest && newest.host !== host ? `on ${newest.host}, ` : ''
     return [
       'take a backup:  dcosctl backup',
-      `then ${there}see why none was taken at night:  dcosctl backup schedule show`,
+      there === '' && knownNow(nightly) === null
+        ? `then take one every night:  sudo dcosctl backup schedule --cron '${cron ?? '0 2 * * *'}'`
+        : `then ${there}see why none was taken at night:  dcosctl backup schedule show`,
     ]
   }
   const hasProblem = 'value' in nightly && nightly.value && nightly.value.problems.length > 0

@@ -64,7 +64,7 @@ export function statusRounds(world: World, within: number): (now: Date) => Promi
       nightly,
       lock: saidOf(lock, held => held?.says ?? null),
     }
-    const here = { host: hostname(), cron: schedule.cron }
+    const here = { host: hostname(), cron: schedule.cron, hasStore: world.file.store !== undefined }
     return { ...status, next: whatNext(status, knownNow(lock)?.next ?? [], here, now) }
   }
 }

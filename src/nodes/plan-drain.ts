@@ -2,12 +2,14 @@
 import { activateAgents, drainAgents } from '../../runbooks/drain.ts'
 import { liveApps } from '../apps/app-sources.ts'
 import { refused } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { durationOf } from '../config/duration-flag.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { restartOn } from '../dcos/units.ts'
 import { listedTasks } from '../mesos/tasks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { leadingMesos } from '../survey/mesos-leader.ts'
+import { versionOn } from '../survey/node.ts'
 import { surveyMarathon } from '../survey/survey.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { chooseAgents } from './choose-agents.ts'
@@ -61,7 +63,12 @@ export async function planActivate(world: World, names: readonly string[]): Prom
       `${draining.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
       'see how far it is:  dcosctl node list',
     )
+  // Mesos notices only after minutes that a machine is off.
+  const silent = await mapParallel(chosen, nodesAtOnce, async ({ name }) =>
+    (await versionOn(world, name)) === undefined ? [name] : [],
+  )
   return activateAgents({
+    silent: silent.flat(),
     cluster: world.file.cluster,
     masters: masterNames(world),
     agents: chosen.map(({ name, id, standing }) => ({ name, id, standing })),

@@ -1,6 +1,6 @@
 // Plans `node restart`: which nodes, in which order, and what is refused. Changes nothing.
 import { restart } from '../../runbooks/restart.ts'
-import { refused } from '../base/errors.ts'
+import { refused, wrongUsage } from '../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { finishAdvice } from '../dcos/interrupted-swap.ts'
@@ -16,7 +16,8 @@ import { masterNames, type World } from '../world/world.ts'
 import { type ChosenNodes, chooseNodes } from './choose-nodes.ts'
 
 export interface RestartFlags extends ChosenNodes {
-  readonly reason: string
+  readonly reason: string | undefined
+  readonly plan?: boolean
   readonly accept?: readonly string[] | undefined
 }
 
@@ -24,11 +25,13 @@ const outage = 'single-master-outage'
 
 /** @throws DcosctlError USAGE or REFUSED */
 export async function planRestart(world: World, flags: RestartFlags, by: string): Promise<DcosPlan> {
+  const reason = flags.reason ?? (flags.plan ? 'not given yet' : undefined)
+  if (reason === undefined) throw wrongUsage('A restart needs a reason, for the journal.', "say why:  --reason '…'")
   const chosen = new Set(await chooseNodes(world, flags))
   const { file } = world
   const allMasters = masterNames(world)
   const masters = allMasters.filter(name => chosen.has(name))
-  const accepted = masters.length > 0 && allMasters.length === 1 ? [acceptedOutage(flags, by)] : []
+  const accepted = masters.length > 0 && allMasters.length === 1 ? [acceptedOutage({ ...flags, reason }, by)] : []
   const [leads, listed, marathon] = await Promise.all([whoLeads(world), discoverAgents(world), surveyMarathon(world)])
   const agents = listed.filter(({ name }) => chosen.has(name))
   await refuseRefused(
@@ -48,7 +51,7 @@ export async function planRestart(world: World, flags: RestartFlags, by: string)
     agents: await withVersions(world, agents),
     otherAgents: listed.filter(({ name }) => !chosen.has(name)),
     marathon,
-    reason: flags.reason,
+    reason,
     limits: { ...file.upgrade.agents, soak: 0 },
     patience: patienceOf(file),
     accepted,
@@ -83,7 +86,7 @@ const withVersions = <N extends { readonly name: NodeName }>(world: World, nodes
   })
 
 /** @throws DcosctlError REFUSED */
-function acceptedOutage({ accept, reason }: RestartFlags, by: string): Acceptance {
+function acceptedOutage({ accept, reason }: RestartFlags & { readonly reason: string }, by: string): Acceptance {
   if (accept?.includes(outage)) return { what: outage, by, reason }
   throw refused(
     'There is only one master: while it restarts, the cluster has no ZooKeeper, no Mesos leader and no Marathon.',

@@ -74,12 +74,12 @@ export function describeAction(action: Action): readonly string[] {
   }
 }
 
-/** `a1: 12, 2100 MB: redis:5, nginx:1.19, mysql:8 and 9 more`, the biggest first. */
+/** `a1: 12, 2100 MiB: redis:5, nginx:1.19, mysql:8 and 9 more`, the biggest first. */
 function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]): string {
   const names = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
-  const megabytes = Math.ceil(items.reduce((sum, { bytes }) => sum + bytes, 0) / 1_000_000)
+  const mebibytes = Math.ceil(items.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20)
   const more = names.length > 3 ? ` and ${names.length - 3} more` : ''
-  return `${node}: ${items.length}, ${megabytes} MB: ${names.slice(0, 3).join(', ')}${more}`
+  return `${node}: ${items.length}, ${mebibytes} MiB: ${names.slice(0, 3).join(', ')}${more}`
 }
 
 const onlyOne = ([first, ...others]: readonly string[]): string | undefined => (others.length === 0 ? first : undefined)

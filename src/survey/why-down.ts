@@ -11,8 +11,8 @@ import { serverState, WaitsForQuorum } from './zookeeper-server.ts'
 /** A disk is full below 1 MB. The unit does not start while the clock is not in sync (dcos/dcos#3594). */
 export const hostCausesScript = `${sayFunction}
 say full "$(df -Pk ${dcosData} / | awk 'NR > 1 && $4 < 1024 { print $6; exit }')"
-say clock "$(timeout 5 ${logOf('zookeeper')} --quiet --no-pager --output=cat --since='2 minutes ago' -n 20 2>/dev/null |
-  grep -m 1 'Time is not synchronized')"`
+say clock "$(timeout 5 ${logOf('zookeeper')} --quiet --no-pager --output=cat --since='2 minutes ago' 2>/dev/null |
+  tail -n 20 | grep -m 1 'Time is not synchronized')"`
 
 type Nodes = Pick<World, 'hosts'>
 

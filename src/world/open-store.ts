@@ -27,11 +27,7 @@ export const signingFor = (file: ClusterFile, environment: NodeJS.ProcessEnv): S
 export async function openStore(file: ClusterFile): Promise<Store> {
   const { store } = file
   if (!store) {
-    throw wrongUsage(
-      'The cluster file names no store.',
-      'add to it where backups go:  store: { directory: /srv/backups }  or  store: { s3: { bucket: NAME } }',
-      'and who can read them:  encryption: none  or  encryption: [age1…]',
-    )
+    throw wrongUsage('The cluster file names no store.', ...howToNameStore)
   }
   if ('directory' in store) {
     const { directoryStore } = await import('../store/directory.ts')
@@ -44,3 +40,8 @@ export async function openStore(file: ClusterFile): Promise<Store> {
 
 const serverSideOf = (asked: 'AES256' | { readonly kmsKey: string }) =>
   asked === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: asked.kmsKey } as const)
+
+export const howToNameStore: readonly string[] = [
+  'add to the cluster file where backups go:  store: { directory: /srv/backups }  or  store: { s3: { bucket: NAME } }',
+  'and who can read them:  encryption: none  or  encryption: [age1…]',
+]

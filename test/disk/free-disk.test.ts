@@ -95,7 +95,7 @@ test('what nothing uses is planned and deleted, also if the script is killed aft
     zookeeper: ['snapshot/version-2/snapshot.10', 'snapshot/version-2/snapshot.20', 'transactions/version-2/log.11'],
   })
   expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
-  expect(planText(plan)).toContain('a1: 2, 2610 MB: shop/web:41 shop/web:before, shop/report:7')
+  expect(planText(plan)).toContain('a1: 2, 2490 MiB: shop/web:41 shop/web:before, shop/report:7')
 
   node.killAfterEachDeletion()
   let kills = 0

@@ -32,7 +32,7 @@ const healthy: Seen = {
   nightly: { value: null },
 }
 const next = (seen: Partial<Seen>, lock: readonly string[] = [], cron?: string, at = now) =>
-  whatNext({ ...healthy, ...seen }, lock, { host: 'desk', cron }, at).join('\n')
+  whatNext({ ...healthy, ...seen }, lock, { host: 'desk', cron, hasStore: true }, at).join('\n')
 
 test('nothing, for a healthy cluster with a backup of last night', () => {
   expect(next({})).toBe('')
@@ -111,4 +111,16 @@ test('a backup, where two nights went without', () => {
   expect(next({}, [], undefined, monday)).toMatch(/dcosctl backup\nthen on control, .*dcosctl backup schedule show$/)
   expect(next({}, [], weekdays, monday)).toBe('')
   expect(next({}, [], weekdays, new Date('2026-11-24T05:00:00Z'))).toMatch('dcosctl backup')
+})
+
+test('a store if there is none, and a schedule if there is none', () => {
+  expect(
+    whatNext(
+      { ...healthy, backup: { trouble: 'no store' } },
+      [],
+      { host: 'desk', cron: undefined, hasStore: false },
+      now,
+    )[0],
+  ).toContain('store: {')
+  expect(next({ backup: { value: { newest: null, apps: null, passedOver: [] } } })).toContain('backup schedule --cron')
 })
