@@ -72,7 +72,8 @@ say updates "$(apt-config dump APT::Periodic::Unattended-Upgrade 2>/dev/null | g
     systemctl is-active "$unit" >/dev/null 2>&1 && echo "$unit"; done)"
 say unwanted "$(for unit in firewalld dnsmasq nscd; do systemctl is-active $unit >/dev/null 2>&1 && echo $unit; done)"
 say docker "$(timeout 5 docker --version 2>/dev/null | sed 's/^Docker version \\([^, ]*\\).*/\\1/')"
-if command -v apt-mark >/dev/null; then say docker-held "$(timeout 5 apt-mark showhold 2>/dev/null | grep -q docker && echo yes || echo no)"
+# Not apt-mark showhold: it writes the caches of apt.
+if command -v apt-mark >/dev/null; then say docker-held "$(timeout 5 dpkg --get-selections 2>/dev/null | grep -q 'docker.*hold$' && echo yes || echo no)"
 elif command -v yum >/dev/null; then say docker-held "$(grep -qs -e '^[^#!]*docker' /etc/yum/pluginconf.d/versionlock.list /etc/dnf/plugins/versionlock.list ||
   grep -qs -e '^ *exclude.*docker' /etc/yum.conf /etc/dnf/dnf.conf /etc/yum.repos.d/*.repo && echo yes || echo no)"; fi
 command -v docker >/dev/null && say docker-answers "$(timeout 10 docker info >/dev/null 2>&1 && echo yes || echo no)"

@@ -15,11 +15,11 @@ const promised = [...section.matchAll(/^bin\/dcosctl (.*?) *(?:#.*)?$/gm)].map((
 
 /** What looking costs: logs, the records of logins and sudo, and sessions in ZooKeeper's log. */
 const records =
-  /^file \/(var\/log\/|run\/(log|sudo|systemd\/(journal|sessions|users))\/|run\/(utmp|motd\.dynamic)|var\/lib\/dcos\/exhibitor\/zookeeper\/transactions\/version-2\/log\.)/
+  /^file \/(var\/log\/|run\/(log|sudo|systemd\/(journal|propagate|sessions|users))\/|run\/(utmp|motd\.dynamic)|var\/lib\/dcos\/exhibitor\/zookeeper\/transactions\/version-2\/log\.)/
 
 /** A file's ctime also changes with its content, owner and links. */
 const hostScript = `find / /run /tmp /dev/shm -xdev -type d -printf 'file %p/ %m %U\\n' -o -printf 'file %p %C@\\n'
-ps -eo pid=,sid=,args= | awk -v own=$(ps -o sid= $$) '$2 != own || $1 == 1 { print "process", $0 }'
+ps -eo pid=,sid=,args= | awk -v own="$(ps -o sid= $$)" '$2 != own + 0 { print "process", $0 }'
 systemctl list-units --type=service,timer,mount,socket --plain --no-legend | awk '{ print "unit", $1, $3, $4 }'`
 
 /** Everything about the cluster, a line for each thing. */
@@ -42,13 +42,16 @@ async function stateOf(lab: Lab): Promise<ReadonlySet<string>> {
 const differences = (a: ReadonlySet<string>, b: ReadonlySet<string>): readonly string[] =>
   [...a, ...b].filter(line => a.has(line) !== b.has(line))
 
-/** systemd keeps a user's manager for ten seconds after the last logout. */
+/** systemd keeps a user's manager for ten seconds after the last logout, and timedated for thirty after a question. */
 async function stateAfterLogouts(lab: Lab): Promise<ReadonlySet<string>> {
   for (const { name } of lab.description.nodes)
     await until(
       `nobody is logged in to ${name}`,
-      60,
-      async () => (await onNode(lab, name, 'ls /run/user')).trim() === '',
+      90,
+      async () =>
+        (
+          await onNode(lab, name, 'ls /run/user; ls /run/systemd/units /tmp /var/tmp | grep timedated || true')
+        ).trim() === '',
       1000,
     )
   return stateOf(lab)
@@ -64,6 +67,8 @@ test('no znode, file, process, unit, task or setting differs afterwards', {
   const operator = operatorOf(lab)
   onTestFinished(() => operator.close())
   await lab.fault('leftovers', 'a1')
+  // DC/OS runs its own checks every minute.
+  for (const { name } of lab.description.nodes) await onNode(lab, name, `systemctl stop '*.timer'`)
   await untilWell(operator, 180)
   const { user, identityFile, knownHostsFile } = lab.description.ssh
   const init = `init --master ${user}@${lab.node('m1').address} --identity ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml`
