@@ -42,7 +42,10 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
     writeFileSync(join(home, '.ssh/config'), sshConfig)
     writeFileSync(join(home, 'core.key'), readFileSync(lab.description.ssh.identityFile))
     const line = `${inject('dcosctl')} init ${flags} && ${inject('dcosctl')} check`
-    const child = lab.spawn(['script', '-qec', line, '/dev/null'], { cwd: home, env: { HOME: home, PATH: process.env.PATH } })
+    const child = lab.spawn(['script', '-qec', line, '/dev/null'], {
+      cwd: home,
+      env: { HOME: home, PATH: process.env.PATH },
+    })
     let [screen, questions, confirmed] = ['', 0, 0]
     child.stdout?.on('data', chunk => {
       screen += chunk
@@ -142,7 +145,8 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
     const dropIn = `/etc/systemd/system/${unit}.service.d`
     const restart = `systemctl daemon-reload; systemctl restart ${unit} || true`
     const input = `[Service]\nExecStartPre=/bin/sh -c "echo ${message}; sleep 0.2; exit 1"\n`
-    for (const node of nodes) await lab.node(node).exec(`mkdir -p ${dropIn}; cat >${dropIn}/f.conf; ${restart}`, { input })
+    for (const node of nodes)
+      await lab.node(node).exec(`mkdir -p ${dropIn}; cat >${dropIn}/f.conf; ${restart}`, { input })
     onTestFinished(async () => {
       for (const node of nodes) await onNode(lab, node, `rm ${dropIn}/f.conf; ${restart}`)
       await untilWell(operator, 150)
@@ -167,9 +171,15 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
 
   test('an agent whose attributes were changed is not to be restarted', async () => {
     const settings = '/var/lib/dcos/mesos-slave-common'
-    await onNode(lab, 'a1', `echo 'MESOS_ATTRIBUTES=rack:r1;zone:z1' >>${settings}; systemctl restart dcos-mesos-slave || true`)
+    await onNode(
+      lab,
+      'a1',
+      `echo 'MESOS_ATTRIBUTES=rack:r1;zone:z1' >>${settings}; systemctl restart dcos-mesos-slave || true`,
+    )
 
     await until('check names the file', 90, async () => (await output('check')).includes(settings), 2000)
-    expect(await output('node', 'restart', 'a1', '--plan', '--reason', 'down')).toMatch(/attributes .* were changed.*mesos-slave-common/)
+    expect(await output('node', 'restart', 'a1', '--plan', '--reason', 'down')).toMatch(
+      /attributes .* were changed.*mesos-slave-common/,
+    )
   })
 })

@@ -42,6 +42,12 @@ export const exceptions: readonly Exception[] = [
     word: '`.backup.value`',
     reason: 'Without a backup it was released as null and as an object. The object stays, and has no `backup` then.',
   },
+  {
+    releases: ['1bc8f62', 'f30737d7', 'b3218cff'],
+    what: 'cluster files with an invalid recipient',
+    word: 'mistyped age recipient',
+    reason: 'They were accepted, and every backup failed with them, often at night.',
+  },
 ]
 
 /** `found` begins with the command and the place. */
