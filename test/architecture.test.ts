@@ -149,6 +149,7 @@ const ownMistakes = [
   'src/config/time-limits.ts',
   'src/diff/sources.ts',
   'src/init/cluster-file.ts',
+  'src/init/logins.ts',
   'src/output/run-page.ts',
   'src/output/screen-tasks.ts',
   // Whoever reads the plan says where it stands.
