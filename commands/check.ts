@@ -2,6 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../src/cli/argument.ts'
 import { BaseCommand, exitList } from '../src/cli/base-command.ts'
+import { givenFlags } from '../src/cli/run-flags.ts'
 
 export default class Check extends BaseCommand {
   static override summary = 'Check the health of the cluster.'
@@ -50,48 +51,23 @@ ${exitList({ CHECK_FAILED: 'at least one check failed' })}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Check)
-    const { runHealthChecks, selectChecks } = await import('../src/health/check.ts')
-    const { checkTable, explainCheck, checkFailure, findingsPage } = await import('../src/health/report.ts')
     if (flags.explain !== undefined) {
+      const { selectChecks } = await import('../src/health/check.ts')
+      const { explainCheck } = await import('../src/health/report.ts')
       const [check] = selectChecks(flags.explain, true)
       if (check) this.answer(explainCheck(check))
-      return { ...check }
+      return check
     }
-    const { checkMetrics, junitXml } = await import('../src/health/machine-formats.ts')
-    const { withWorld } = await import('../src/lock/with-world.ts')
-    const { rebuildAdvice } = await import('../src/health/rebuild-advice.ts')
-    const { sayStrictMode } = await import('../src/health/say-strict-mode.ts')
-    const { withProgress } = await import('../src/health/second-look.ts')
-    const { withGauges } = await import('../src/health/gauges.ts')
-    const { historyFor } = await import('../src/health/history-for.ts')
-    const { checkJson } = await import('../src/health/json.ts')
-    const { givenFlags } = await import('../src/cli/run-flags.ts')
-    const chosen = selectChecks(args.check, flags.all, flags.since !== undefined)
-    // Scripts wait with `until dcosctl check one-version`: a basic check that is named fails whatever its severity.
-    const isNamed = args.check !== undefined && chosen.some(({ isBasic }) => isBasic)
-    const failOn = isNamed && !givenFlags(flags, metadata).includes('fail-on') ? 'note' : flags['fail-on']
-    return withWorld(flags, async world => {
-      const recorded = await historyFor(world.file.cluster.name, flags, process.env)
-      const isMeasured = flags.all && flags.format === 'prometheus'
-      const { history, gauges } = isMeasured ? withGauges(recorded) : { history: recorded, gauges: [] }
-      const hasPast = history.past.length > 0 || !flags.all
-      const asked = hasPast ? chosen : chosen.filter(({ overTime }) => !overTime)
-      const checks = await withProgress(asked.length, wait =>
-        runHealthChecks(world, asked, history, flags.all ? wait : undefined),
-      )
-      if (flags.record) {
-        const { recordFreeSpace } = await import('../src/disk/growth.ts')
-        await recordFreeSpace(world, [...world.nodes.keys()], process.env)
-      }
-      const { cluster } = world.file
-      if (flags.format === 'prometheus') this.answer(checkMetrics(cluster, checks, gauges))
-      else if (flags.format === 'junit') this.answer(junitXml(cluster.name, checks, failOn))
-      else if (flags.all) this.answer(findingsPage(checks, failOn, this.hasColours()))
-      else this.answer(checkTable(checks, this.hasColours()))
-      const [advice, reason] = await Promise.all([rebuildAdvice(world, checks), sayStrictMode(world, checks)])
-      const wrong = checkFailure(cluster.name, checks, failOn, advice, reason)
-      if (wrong) this.showFailure(wrong)
-      return checkJson(cluster, wrong === undefined, checks)
+    const { checkCluster } = await import('../src/health/check-cluster.ts')
+    const failOn = givenFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
+    const { text, json, ending } = await checkCluster({
+      ...flags,
+      name: args.check,
+      failOn,
+      colours: this.hasColours(),
     })
+    this.answer(text)
+    if (ending) this.showFailure(ending)
+    return json
   }
 }

@@ -43,7 +43,10 @@ export default class Status extends BaseCommand {
       })
     }
     return withWorld(flags, async world => {
-      const status = await statusOfCluster(world)
+      const { statusWithProgress } = await import('../src/health/show-status.ts')
+      // Programs and cron want nothing beside the answer.
+      const isRead = flags.html === undefined && !this.jsonEnabled()
+      const status = await (isRead ? statusWithProgress : statusOfCluster)(world)
       if (flags.html === undefined) {
         this.answer(statusPage(status, new Date()))
         return statusJson(status)

@@ -228,7 +228,7 @@ function startsIn(unit: string, value: string): readonly (readonly [string, Star
 }
 
 /** Line breaks of the file have become spaces; what is no certificate is left out. */
-function certificatesIn(bundle: string): NodeHost['authorities'] {
+export function certificatesIn(bundle: string): NodeHost['authorities'] {
   return [...bundle.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g)].flatMap(([, body]) => {
     try {
       const { subject, validToDate } = new X509Certificate(Buffer.from(body ?? '', 'base64'))

@@ -2,6 +2,7 @@
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
 import { version } from '../plan/values.ts'
+import { fullDisksFunction } from './full-disks.ts'
 import { clusterIdFile, versionFile } from './master-files.ts'
 import { readSaid, sayFunction } from './said.ts'
 import { units } from './units.ts'
@@ -33,6 +34,8 @@ for unit in ${units.mesosMaster} ${units.agent} ${units.publicAgent}; do
 done
 say units "$active"
 say starting "$starting"
+${fullDisksFunction}
+echo full=$(fullDisks)
 `
 
 export interface NodeStatus {
@@ -49,6 +52,8 @@ export interface NodeStatus {
   readonly activeUnits: readonly string[]
   /** No Mesos runs there, and systemd does not try to start it. */
   readonly isStopped: boolean
+  /** Told here, so that `check` needs no second script on healthy agents. */
+  readonly hasFullDisk?: true
 }
 
 /** Templates for AWS and Azure add `aws`, `aws_master` and others, which DC/OS itself ignores (dcos/dcos dcos_installer/upgrade.py). */
@@ -69,6 +74,7 @@ export function readNode(output: string): NodeStatus {
     brokenSwap: value('swap'),
     activeUnits: words('units'),
     isStopped: words('units').length + words('starting').length === 0,
+    ...(value('full') !== undefined && { hasFullDisk: true }),
   }
 }
 

@@ -28,3 +28,10 @@ export const restartOn = (node: string, unit: Unit): string =>
   `on ${node}, see why ${units[unit]} is down, and restart it:  sudo ${logOf(unit)} -n 20; sudo systemctl restart ${units[unit]}`
 
 export const whyNoMarathon = `see why Marathon does not start:  ${logsOf('marathon')}`
+
+/** What to type on the control host. Words from outside must be quoted in `command`. */
+export const asRootOn = (nodes: readonly string[], command: string): string =>
+  `dcosctl node exec ${nodes.join(' ')} --sudo -- ${command}`
+
+export const restartCommand = (node: string, unit: Unit): string =>
+  asRootOn([node], `systemctl restart --no-block ${units[unit]}`)

@@ -1,11 +1,21 @@
 // Asks the same thing again and again. A slow answer holds up nobody, and the last one is kept with its time.
 import { setTimeout as pause } from 'node:timers/promises'
 import { because } from '../base/errors.ts'
+import {
+  HostKeyChanged,
+  HostKeyUnknown,
+  LoginRefused,
+  NodeError,
+  SudoRefused,
+  TimeLimitPassed,
+  Unreachable,
+} from '../ssh/errors.ts'
 import { provesDown } from '../survey/outage.ts'
+import { WaitsForQuorum, ZooKeeperDown } from '../survey/zookeeper-server.ts'
 import type { Answer } from './cluster-status.ts'
 
 /** Milliseconds. */
-export interface Pace {
+interface Pace {
   /** How long one round waits for an answer. Later rounds get it then. */
   readonly within: number
   /** For how long an answer is good enough. */
@@ -23,7 +33,7 @@ export function askAgain<T, About extends unknown[] = []>(
   let underWay: Promise<Answer<T>> | undefined
 
   const ask = async (now: Date, about: About): Promise<Answer<T>> => {
-    const answer = await asked(() => question(...about))
+    const answer = await answerTo(() => question(...about))
     underWay = undefined
     failure = 'trouble' in answer ? answer : undefined
     if ('value' in answer) last = { value: answer.value, at: now }
@@ -38,15 +48,39 @@ export function askAgain<T, About extends unknown[] = []>(
     if (answer && 'value' in answer) return answer
     // A store that always takes ten seconds is no trouble.
     if (!answer && last && failure === undefined && age < goodFor + 3 * within) return { value: last.value }
-    return { ...(answer ?? failure ?? { trouble: 'no answer yet' }), ...(last ? { last } : {}) }
+    return { ...(answer ?? failure ?? pending), ...(last ? { last } : {}) }
   }
 }
 
-async function asked<T>(question: () => Promise<T>): Promise<Answer<T>> {
+/** Asks once. The first caller waits for the answer; later ones get what there is. */
+export function askOnce<T, About extends unknown[] = []>(
+  question: (...about: About) => Promise<T>,
+): AskAgain<T, About> {
+  let answer: Answer<T> | undefined
+  return async (_now, ...about) => {
+    if (answer) return answer
+    answer = pending
+    answer = await answerTo(() => question(...about))
+    return answer
+  }
+}
+
+const pending = { trouble: 'no answer yet', isPending: true } as const
+
+const loginErrors = [Unreachable, HostKeyChanged, HostKeyUnknown, LoginRefused, SudoRefused]
+
+export async function answerTo<T>(question: () => Promise<T>): Promise<Answer<T>> {
   try {
     return { value: await question() }
   } catch (error) {
-    return { trouble: because(error), ...(provesDown(error) && { isDown: true }) }
+    const lacksQuorum = error instanceof WaitsForQuorum
+    return {
+      trouble: because(error),
+      ...(provesDown(error) && { isDown: true }),
+      ...(lacksQuorum && { lacksQuorum }),
+      ...((error instanceof TimeLimitPassed || (error instanceof ZooKeeperDown && !lacksQuorum)) && { isSilent: true }),
+      ...(error instanceof NodeError && loginErrors.some(kind => error instanceof kind) && { noLogin: error.next }),
+    }
   }
 }
 

@@ -23,6 +23,8 @@ export interface CheckResult extends Omit<Verdict, 'well' | 'remedy'> {
   readonly healthy: boolean
   /** What to do; null if nothing is wrong, or if nobody knows. */
   readonly remedy: string | null
+  /** The id of the cause that explains why it failed. */
+  readonly cause?: string
   readonly source: string
   readonly seconds: number
 }

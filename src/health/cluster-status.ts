@@ -3,6 +3,7 @@ import type { AgentStanding } from '../cluster/agent-standing.ts'
 import type { Leads } from '../cluster/facts.ts'
 import type { MasterHealth } from '../mesos/master.ts'
 import type { NodeName } from '../plan/types.ts'
+import type { RefusedAgent } from '../survey/refused-agents.ts'
 import type { UnreachableAgent } from '../survey/unreachable-agents.ts'
 import type { BackupStatus, Nightly } from './backup-status.ts'
 
@@ -13,6 +14,14 @@ export type Answer<T> =
       readonly trouble: string
       /** That is sure. Otherwise it may be well, and only nobody can ask it. */
       readonly isDown?: true
+      /** It may still come. */
+      readonly isPending?: true
+      /** The service took the question, and gave no answer. */
+      readonly isSilent?: true
+      /** A ZooKeeper server that runs, and only lacks the others. */
+      readonly lacksQuorum?: true
+      /** What to do, if the login or sudo failed. */
+      readonly noLogin?: readonly string[]
       readonly last?: { readonly value: T; readonly at: Date }
     }
 
@@ -39,6 +48,8 @@ export interface Agents {
   readonly unreachable: readonly UnreachableAgent[]
   /** Why Mesos refuses agents that run, a sentence for each. */
   readonly refused?: readonly string[]
+  /** The same, with what helps. */
+  readonly refusals?: readonly RefusedAgent[]
   /** How many run which version of Mesos. */
   readonly mesos: Readonly<Record<string, number>>
   readonly used: MasterHealth['used']
@@ -60,7 +71,20 @@ export interface CheckedHealth {
   readonly failed: readonly { readonly id: string; readonly saw: string; readonly unknown?: true }[]
 }
 
-export interface ClusterStatus {
+/** Something that is not as it should be: on one node, or of the whole cluster. */
+export type Symptom = `${'login' | 'zookeeper' | 'mesos' | 'marathon' | 'agent'}:${NodeName}` | 'agents' | 'apps'
+
+export interface Cause {
+  /** Its row in the table of `causes/`. */
+  readonly id: string
+  /** Those that have the fault. */
+  readonly nodes: readonly NodeName[]
+  readonly says: string
+  readonly next: readonly string[]
+  readonly explains: readonly Symptom[]
+}
+
+export interface ClusterAnswers {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly masters: readonly MasterRow[]
   /** Masters without a replicated log, if too many lack it to recover by themselves. */
@@ -72,6 +96,11 @@ export interface ClusterStatus {
   readonly backup: Answer<BackupStatus>
   /** Whether backups are scheduled on this host. */
   readonly nightly: Answer<Nightly>
+}
+
+export interface ClusterStatus extends ClusterAnswers {
+  /** Worst first. */
+  readonly causes: readonly Cause[]
   /** Only of a page that is left open: `dcosctl check` asks them too. */
   readonly checks?: Answer<CheckedHealth>
   /** What to type next; nothing when all is healthy. */

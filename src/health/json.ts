@@ -1,12 +1,18 @@
 // What `check --json` and `status --json` print: today's names, and beside them those that 0.1.0 and 0.2.0 used.
 // Programs read them, so a field is only ever added here, whatever the rest of the code calls things.
 import type { CheckResult } from './check.ts'
-import { type Answer, type ClusterStatus, knownNow } from './cluster-status.ts'
+import { type Answer, type Cause, type ClusterStatus, knownNow } from './cluster-status.ts'
 
-export const checkJson = (cluster: ClusterStatus['cluster'], healthy: boolean, checks: readonly CheckResult[]) => ({
+export const checkJson = (
+  cluster: ClusterStatus['cluster'],
+  healthy: boolean,
+  checks: readonly CheckResult[],
+  causes: readonly Cause[] = [],
+) => ({
   cluster,
   healthy,
   well: healthy,
+  causes,
   checks: checks.map(check => ({ ...check, well: check.healthy })),
 })
 

@@ -3,17 +3,21 @@
 import { DcosctlError } from '../base/errors.ts'
 import { isAtLeast, type Severity, worstFirst } from '../base/severity.ts'
 import { table } from '../cli/table.ts'
+import { listSome } from '../cluster/list-some.ts'
 import { paint } from '../output/terminal.ts'
 import { points } from '../plan/wrap.ts'
+import { fullDiskCauses } from './causes/hosts.ts'
+import { causeMark, remediesOf } from './causes/say-causes.ts'
 import type { CheckResult } from './check.ts'
+import type { Cause } from './cluster-status.ts'
 import type { HealthCheck } from './health-check.ts'
 
 export function checkTable(checks: readonly CheckResult[], colours: boolean): string {
   const rows = checks.flatMap(check => {
-    const { id, healthy, saw, wanted } = check
+    const { id, healthy, saw, wanted, cause } = check
     if (healthy) return [[paint.green('healthy', colours), id, saw]]
     return [
-      [stateOf(check, colours), id, saw],
+      [stateOf(check, colours), id, saw + causeMark(cause)],
       ['', '', `wanted: ${wanted}`],
     ]
   })
@@ -53,16 +57,25 @@ export function checkFailure(
   least: Severity,
   advice: readonly string[] = [],
   reason?: string,
+  causes: readonly Cause[] = [],
 ): DcosctlError | undefined {
   const wrong = checks.filter(({ healthy, severity }) => !healthy && isAtLeast(severity, least))
-  if (wrong.length === 0) return undefined
+  const full = causes.filter(({ id }) => fullDiskCauses.includes(id)).flatMap(({ nodes }) => nodes)
+  if (wrong.length + full.length === 0) return undefined
   // A check that got no answer in time knows no remedy.
-  const remedies = new Set(wrong.flatMap(({ remedy }) => (remedy ? [remedy] : [])))
+  const remedies = new Set([
+    ...remediesOf(causes),
+    ...wrong.flatMap(({ remedy, cause }) => (remedy && !cause ? [remedy] : [])),
+  ])
   // Errors send people to these checks, where they are already.
   const here = ['', ...checks.map(({ id }) => ` ${id}`)].map(id => `:  dcosctl check${id}`)
   const next = [...[...remedies].filter(remedy => !here.some(end => remedy.endsWith(end))), ...advice]
   return new DcosctlError('CHECK_FAILED', {
-    what: [...sayWrong(cluster, wrong, checks.length), reason ?? []].flat(),
+    what: [
+      ...sayWrong(cluster, wrong, checks.length),
+      full.length > 0 ? `A disk is full on ${listSome([...new Set(full)])}.` : [],
+      reason ?? [],
+    ].flat(),
     state: 'Nothing was changed: checks only read.',
     next: next.length > 0 ? next : ['see the whole cluster:  dcosctl status'],
   })

@@ -1,6 +1,6 @@
 // Looks again before an alarm: an election takes seconds, and a queue may be gone in a minute.
 import { setTimeout as pause } from 'node:timers/promises'
-import { type ProgressLine, progressLine } from '../output/progress-line.ts'
+import { waitingFor } from '../output/waiting.ts'
 import type { Finding, HealthCheck } from './health-check.ts'
 
 /** Returns after so many seconds. */
@@ -22,20 +22,5 @@ export async function lastLook(
   return { ...last, saw: `${last.saw}, ${looks.times} times in ${(looks.times - 1) * looks.apart} s` }
 }
 
-const waitTelling =
-  (line: ProgressLine): WaitForNextLook =>
-  (seconds, id) => {
-    line.show(`${id} may pass if it is given time: looking again in ${seconds} s ...`)
-    return pause(seconds * 1000)
-  }
-
-/** Shows on a terminal what takes so long. */
-export async function withProgress<T>(checks: number, run: (wait: WaitForNextLook) => Promise<T>): Promise<T> {
-  const line = progressLine(process.stderr)
-  line.show(`Running ${checks} checks ...`)
-  try {
-    return await run(waitTelling(line))
-  } finally {
-    line.close()
-  }
-}
+export const waitForNextLook: WaitForNextLook = (seconds, id) =>
+  waitingFor('a second look at', id, pause(seconds * 1000))

@@ -2,21 +2,27 @@
 import { type Html, html, htmlFacts, htmlList, htmlPage, htmlTable } from '../output/html.ts'
 import { sayLostLogs } from '../survey/lost-logs.ts'
 import { sayBackups, sayNightly } from './backup-status.ts'
+import { sayMoment } from './causes/cause.ts'
+import { sayCauses } from './causes/say-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import { cellNow as cell, sayOr } from './status-page.ts'
 import { masterTroubles, sayAgents, sayApps, sayQuorum } from './status-words.ts'
 
+/** For a page that cron writes, on a wall. */
+const reloadsAfterSeconds = 60
+
 export function statusHtml(status: ClusterStatus, now: Date): string {
-  const { cluster, masters, lostLogs, next } = status
+  const { cluster, masters, lostLogs, causes, next } = status
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     ...[name, address, cell(version), cell(zookeeper), cell(mesos), cell(marathon)],
   ])
-  const troubles = [...masterTroubles(masters, now), ...(lostLogs.length > 0 ? [sayLostLogs(lostLogs)] : [])]
+  const troubles = [...masterTroubles(masters, now, causes), ...(lostLogs.length > 0 ? [sayLostLogs(lostLogs)] : [])]
+  const wrong = sayCauses(causes).map(says => html`<p class="bad"><b>${says}</b></p>`)
   return htmlPage(
     `${cluster.name}: status`,
-    html`<h1>${cluster.name}</h1>
-<p class="dim">${now.toISOString().slice(0, 16).replace('T', ' ')} UTC, cluster id ${cluster.id}</p>
-${next.length > 0 ? html`<div class="box bad"><b>Try this:</b>${htmlList(next.map(sayAdvice))}</div>` : html`<div class="box">Nothing to do.</div>`}
+    html`<h1>DC/OS cluster ${cluster.name}</h1>
+<p>As of <b>${sayMoment(now.getTime())}</b> <span class="dim">(cluster id ${cluster.id})</span></p>
+${causes.length > 0 ? html`<div class="box bad">${wrong}${next.length > 0 ? html`<p>Try this:</p>${htmlList(next.map(sayAdvice))}` : ''}</div>` : html`<div class="box good"><b class="good">Everything is healthy.</b></div>`}
 <h2>Masters</h2>
 ${htmlTable(['master', 'address', 'DC/OS', 'ZooKeeper', 'Mesos', 'Marathon'], rows)}
 ${troubles.length > 0 ? html`<div class="box bad">${htmlList(troubles)}</div>` : ''}
@@ -29,6 +35,7 @@ ${htmlFacts([
   ['Backup', sayOr(status.backup, backup => sayBackups(backup, now), now)],
   ['Nightly', sayOr(status.nightly, sayNightly, now)],
 ])}`,
+    reloadsAfterSeconds,
   )
 }
 

@@ -6,6 +6,7 @@ import { sayRoughly } from '../output/durations.ts'
 import { foldLine, textColumns } from '../plan/wrap.ts'
 import { sayLostLogs } from '../survey/lost-logs.ts'
 import { paragraph, sayBackups, sayNightly } from './backup-status.ts'
+import { causeLines } from './causes/say-causes.ts'
 import type { Answer, ClusterStatus } from './cluster-status.ts'
 import { masterTroubles, type Said, sayAgents, sayApps, sayChecks, sayQuorum } from './status-words.ts'
 
@@ -16,14 +17,18 @@ export interface StatusBlock {
   readonly least: number
 }
 
-export const statusPage = (status: ClusterStatus, now: Date): string => {
-  const { name, id } = status.cluster
-  return [`${name} (${id})`, '', ...statusBlocks(status, now).flatMap(({ lines }) => lines)].join('\n')
-}
+export const statusPage = (status: ClusterStatus, now: Date): string =>
+  statusBlocks(status, now, [`${status.cluster.name} (${status.cluster.id})`, ''])
+    .flatMap(({ lines }) => lines)
+    .join('\n')
 
-/** The page without its first line, on `textColumns`. */
-export function statusBlocks(status: ClusterStatus, now: Date): readonly StatusBlock[] {
-  const { masters, lostLogs, agents, apps, lock, backup, nightly, checks, next } = status
+/** On `textColumns`: first what is wrong and what to type, then the heading and everything else. */
+export function statusBlocks(
+  status: ClusterStatus,
+  now: Date,
+  heading: readonly string[] = [],
+): readonly StatusBlock[] {
+  const { masters, lostLogs, agents, apps, lock, backup, nightly, checks, causes, next } = status
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     ...[name, address, cell(version), cell(zookeeper), cell(mesos), cellNow(marathon)],
   ])
@@ -31,8 +36,11 @@ export function statusBlocks(status: ClusterStatus, now: Date): readonly StatusB
   const say = <T>(name: string, value: Answer<T>, words: (value: T) => Said): StatusBlock =>
     shrinking(paragraph(name, sayOr(value, words, now)))
   const blocks = [
+    shrinking(causeLines(causes).slice(0, -1)),
+    ...nextBlocks(next),
+    fixed([...(causes.length + next.length > 0 ? [''] : []), ...heading]),
     fixed(table(head, rows, [10, 16, 9, 11, 20], false).split('\n')),
-    shrinking(masterTroubles(masters, now).map(trouble => `  ${trouble}`)),
+    shrinking(masterTroubles(masters, now, causes).map(trouble => `  ${trouble}`)),
     fixed(['']),
     shrinking(paragraph('Quorum', sayQuorum(masters))),
     ...(lostLogs.length > 0 ? [shrinking(paragraph('Mesos', [sayLostLogs(lostLogs)]))] : []),
@@ -42,7 +50,6 @@ export function statusBlocks(status: ClusterStatus, now: Date): readonly StatusB
     say('Backup', backup, backups => sayBackups(backups, now)),
     say('Nightly', nightly, sayNightly),
     ...(checks ? [say('Checks', checks, checked => sayChecks(checked, now))] : []),
-    ...nextBlocks(next),
   ]
   return blocks.map(({ lines, least }) => ({ lines: lines.flatMap(line => foldLine(line)), least }))
 }
@@ -57,9 +64,7 @@ export const cellNow = (value: Answer<string>): string => ('value' in value ? va
 
 /** As at the end of an error, so that people know where to look for it. */
 const nextBlocks = (next: readonly string[]): readonly StatusBlock[] =>
-  next.length > 0
-    ? [fixed(['', 'Try this:']), { lines: next.map(each => `  * ${withoutLineBreaks(each)}`), least: 2 }]
-    : []
+  next.length > 0 ? [fixed(['Try this:']), { lines: next.map(each => `  * ${withoutLineBreaks(each)}`), least: 2 }] : []
 
 /** What is known; else the reason why not, below what was known before and its age. */
 export function sayOr<T>(value: Answer<T>, words: (value: T) => Said, now: Date): Said {

@@ -4,7 +4,9 @@ import { compareNames } from '../cluster/ranks.ts'
 import { readRun, runsFolder } from '../engine/runs.ts'
 import { lockAdvice, workstationFor } from '../lock/advice.ts'
 import { type LockHeld, lockHeld, sayLock } from '../lock/held.ts'
+import { readLockAtOnce } from '../lock/session.ts'
 import { apps, deployments } from '../marathon/marathon.ts'
+import { sayHowFar } from '../output/how-far.ts'
 import { progressHere } from '../runs/local-progress.ts'
 import { nextWhenPaused } from '../runs/outcome.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
@@ -12,7 +14,8 @@ import { discoverAgents, readAgents } from '../survey/mesos-leader.ts'
 import { absentAgents, refusedAgents } from '../survey/refused-agents.ts'
 import { unreachableAgents } from '../survey/unreachable-agents.ts'
 import { masterNames, serviceOn, type World } from '../world/world.ts'
-import type { Agents, Apps } from './cluster-status.ts'
+import { sayMoment } from './causes/cause.ts'
+import type { Agents, Apps, Cause } from './cluster-status.ts'
 
 export async function agentsOf(world: World): Promise<Agents> {
   const agents = await discoverAgents(world)
@@ -24,7 +27,7 @@ export async function agentsOf(world: World): Promise<Agents> {
     world,
     agents.map(({ name }) => name),
   )
-  const refused = (await refusedAgents(world, [...of('not active'), ...unlisted])).map(({ why }) => why)
+  const refusals = await refusedAgents(world, [...of('not active'), ...unlisted])
   // Of one that is away, Mesos knows no version, and that it is away is said already.
   const known = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
   const versions = Map.groupBy(known, ({ version }) => version ?? 'unknown')
@@ -32,7 +35,8 @@ export async function agentsOf(world: World): Promise<Agents> {
     active: of('active').length,
     inactive: of('not active'),
     unreachable,
-    refused,
+    refused: refusals.map(({ why }) => why),
+    refusals,
     deactivated: byName.filter(isDeactivated).map(({ name, standing }) => ({ name, standing })),
     mesos: Object.fromEntries([...versions].map(([version, those]) => [version, those.length])),
     used: seen.used,
@@ -59,21 +63,28 @@ export async function appsOf(world: World): Promise<Apps> {
 
 /** Who holds the lock; where the run is from this workstation, also how far it is. */
 export async function lockOf(world: World) {
-  const lock = await lockHeld(world)
+  const lock = await lockHeld(world, readLockAtOnce)
   if (!lock) return undefined
   const { name } = world.file.cluster
   const progress = await progressHere(name, lock.run)
   return {
     says: [sayLock(lock), progress ?? []].flat().join('. '),
-    next: await nextForLock(name, lock),
+    run: await runOf(name, lock),
   }
 }
 
-/** What to do about its run. For one that paused here, the same advice as when it paused. */
-async function nextForLock(cluster: string, lock: LockHeld): Promise<readonly string[]> {
-  if (lock.driver) return ['wait until it pauses or ends, then look again:  dcosctl status']
+/** Its run as a cause. For one that paused here, the same reason and advice as when it paused. */
+async function runOf(cluster: string, lock: LockHeld): Promise<Pick<Cause, 'says' | 'next'>> {
+  const { runbook, who, since, driver } = lock
+  const which = `The ${runbook} that ${who.user}@${who.host} began at ${sayMoment(since)}`
+  if (driver)
+    return { says: `${which} is running.`, next: ['wait until it pauses or ends, then look again:  dcosctl status'] }
   const listed = await readRun(runsFolder(process.env, cluster), lock.run)
-  return 'state' in listed && listed.state.status.is === 'paused'
-    ? nextWhenPaused(listed.state.status.stop, listed.state)
-    : lockAdvice(lock, undefined, workstationFor(cluster, lock.run))
+  if ('state' in listed && listed.state.status.is === 'paused') {
+    const { stop } = listed.state.status
+    const says = [`${which} is paused: ${stop.reason.replace(/\.$/, '')}.`, ...sayHowFar(listed.state)].join(' ')
+    return { says, next: nextWhenPaused(stop, listed.state) }
+  }
+  const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
+  return { says, next: lockAdvice(lock, undefined, workstationFor(cluster, lock.run)) }
 }

@@ -5,19 +5,31 @@ import { counted, listSome } from '../cluster/list-some.ts'
 import { sayRoughly } from '../output/durations.ts'
 import { sayUnreachable } from '../survey/unreachable-agents.ts'
 import { leads } from '../zookeeper/session/four-letter.ts'
-import { type Agents, type Answer, type Apps, type CheckedHealth, knownNow, type MasterRow } from './cluster-status.ts'
+import { causeMark } from './causes/say-causes.ts'
+import {
+  type Agents,
+  type Answer,
+  type Apps,
+  type Cause,
+  type CheckedHealth,
+  knownNow,
+  type MasterRow,
+} from './cluster-status.ts'
 
 /** A paragraph each. */
 export type Said = readonly string[]
 
 /** Why masters could not be asked, each reason once. */
-export function masterTroubles(masters: readonly MasterRow[], now: Date): Said {
-  return masters.flatMap(({ name, version, zookeeper, mesos, marathon }) => {
+export function masterTroubles(masters: readonly MasterRow[], now: Date, causes: readonly Cause[]): Said {
+  return masters.flatMap(({ name, version: login, zookeeper, mesos, marathon }) => {
     const newest = new Map<string, number | undefined>()
-    for (const answer of [version, zookeeper, mesos, marathon]) {
+    for (const [kind, answer] of Object.entries({ login, zookeeper, mesos, marathon })) {
       if ('value' in answer) continue
-      const at = Math.max(newest.get(answer.trouble) ?? 0, answer.last?.at.getTime() ?? 0)
-      newest.set(answer.trouble, at || undefined)
+      const cause = causes.find(
+        ({ explains }) => !answer.isPending && explains.some(symptom => symptom === `${kind}:${name}`),
+      )
+      const trouble = answer.trouble + causeMark(cause?.id)
+      newest.set(trouble, Math.max(newest.get(trouble) ?? 0, answer.last?.at.getTime() ?? 0) || undefined)
     }
     return [...newest].map(([trouble, at]) =>
       at === undefined
@@ -34,7 +46,8 @@ export function sayQuorum(masters: readonly MasterRow[]): Said {
     const unknown = answers.filter(answer => 'trouble' in answer && !answer.isDown).length
     const hasQuorum = said.length > masters.length / 2 && said.some(leads)
     const mayHave = unknown > 0 && said.length + unknown > masters.length / 2
-    return `${said.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : ', NO QUORUM'}`
+    const lacking = said.length > masters.length / 2 ? ', NO LEADER' : ', NO QUORUM'
+    return `${said.length} of ${masters.length}${hasQuorum ? '' : mayHave ? `, ${unknown} unknown` : lacking}`
   }
   const zookeeper = count(
     masters.map(master => master.zookeeper),

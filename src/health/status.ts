@@ -1,83 +1,125 @@
 // Collects what `dcosctl status` shows. If one part fails, the others still appear.
 
 import { hostname } from 'node:os'
+import { Failed } from '../base/errors.ts'
 import { marathonRuns } from '../marathon/marathon.ts'
 import { hasLostMajority, type MasterHealth } from '../mesos/master.ts'
 import { askMarathonLeader, leadsOf } from '../survey/leaders.ts'
 import { mastersWithLostLogs } from '../survey/lost-logs.ts'
 import { healthOf } from '../survey/master-health.ts'
 import { askNode } from '../survey/node.ts'
+import { useAnswersAgain } from '../survey/shared-answer.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
 import { masterNames, serviceOn, type World } from '../world/world.ts'
-import { askAgain, type Pace } from './ask-again.ts'
+import { type AskAgain, askAgain, askOnce } from './ask-again.ts'
 import { backupStatus, nightlyHere } from './backup-status.ts'
-import { type Answer, type ClusterStatus, knownNow, type MasterRow } from './cluster-status.ts'
-import { whatNext } from './next.ts'
+import { diagnose } from './causes/diagnose.ts'
+import { lookAtAgents, lookAtNode } from './causes/look.ts'
+import { remediesOf } from './causes/say-causes.ts'
+import { backupCauses } from './causes/upkeep.ts'
+import {
+  type Agents,
+  type Answer,
+  type Apps,
+  type Cause,
+  type ClusterStatus,
+  knownNow,
+  type MasterRow,
+} from './cluster-status.ts'
 import { agentsOf, appsOf, lockOf } from './status-parts.ts'
 
-export const statusOfCluster = (world: World, now = new Date()): Promise<ClusterStatus> =>
-  statusRounds(world, Number.POSITIVE_INFINITY)(now)
+export const statusOfCluster = (world: World, now = new Date()): Promise<ClusterStatus> => oneLook(world, now).whole
+
+/** Asks everything once. `soFar` does not wait. */
+export function oneLook(
+  world: World,
+  now = new Date(),
+): { whole: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
+  const round = rounds(world, askOnce)
+  return { whole: round(now), soFar: () => round(now) }
+}
+
+/** Without a look into the store. */
+export async function causesInCluster(world: World): Promise<readonly Cause[]> {
+  const { causes } = await statusOfCluster({ ...world, store: () => Promise.reject(new Failed('it was not asked')) })
+  return causes.filter(cause => !backupCauses.some(({ id }) => id === cause.id))
+}
+
+/** Asks all of it each time it is called. @param within milliseconds that one round takes at most */
+export const statusRounds = (world: World, within: number): ((now: Date) => Promise<ClusterStatus>) =>
+  rounds(world, (question, goodFor = 0) => askAgain(question, { within, goodFor }))
 
 /** Milliseconds. For questions that run scripts as root or open a session with ZooKeeper. */
 const someTime = 15_000
-/** For those that read the store. */
+/** For those that read the store, or log in to agents. */
 const longTime = 60_000
 
-/** Asks all of it each time it is called. @param within milliseconds that one round takes at most */
-export function statusRounds(world: World, within: number): (now: Date) => Promise<ClusterStatus> {
-  const quick = { within, goodFor: 0 }
-  const slow = { within, goodFor: someTime }
-  const rare = { within, goodFor: longTime }
+type Asking = <T, About extends unknown[]>(
+  question: (...about: About) => Promise<T>,
+  goodFor?: number,
+) => AskAgain<T, About>
+
+function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterStatus> {
+  useAnswersAgain(world)
   const { cluster, schedule, masters } = world.file
+  const here = { host: hostname(), cron: schedule.cron, hasStore: world.file.store !== undefined }
   const ask = {
-    marathonLeader: askAgain(() => askMarathonLeader(world), quick),
-    masters: masters.map(master => askMaster(world, master, quick, slow)),
-    lostLogs: askAgain(() => mastersWithLostLogs(world), quick),
-    agents: askAgain(() => agentsOf(world), quick),
-    apps: askAgain(() => appsOf(world), quick),
-    lock: askAgain(() => lockOf(world), slow),
-    backup: askAgain((versions: Promise<readonly string[]>) => backupStatus(world, versions), rare),
-    nightly: askAgain(() => nightlyHere(cluster.name), rare),
+    marathonLeader: asking(() => askMarathonLeader(world)),
+    masters: masters.map(master => askMaster(world, master, asking)),
+    onMasters: masters.map(({ name }) => [name, asking(() => lookAtNode(world, name), someTime)] as const),
+    onAgents: asking(
+      async (agents: Promise<Answer<Agents>>, apps: Promise<Answer<Apps>>) =>
+        lookAtAgents(world, knownNow(await agents), knownNow(await apps)),
+      longTime,
+    ),
+    lostLogs: asking(() => mastersWithLostLogs(world)),
+    agents: asking(() => agentsOf(world)),
+    apps: asking(() => appsOf(world)),
+    lock: asking(() => lockOf(world), someTime),
+    backup: asking((versions: Promise<readonly string[]>) => backupStatus(world, versions), longTime),
+    nightly: asking(() => nightlyHere(cluster.name), longTime),
   }
   return async now => {
+    // No question rejects, and all are under way before the first is waited for.
     const marathonLeader = ask.marathonLeader(now)
     const rows = Promise.all(ask.masters.map(row => row(now, marathonLeader)))
     const versions = rows.then(all =>
       [...new Set(all.flatMap(({ version }) => knownNow(version) ?? []))].filter(isKnown).toSorted(),
     )
-    const [masters, lostLogs, agents, apps_, lock, backup, nightly] = await Promise.all([
-      rows,
+    const [agents, apps] = [ask.agents(now), ask.apps(now)]
+    const [lostLogs, lock, backup, nightly, onAgents, ...onMasters] = await Promise.all([
       ask.lostLogs(now),
-      ask.agents(now),
-      ask.apps(now),
       ask.lock(now),
       ask.backup(now, versions),
       ask.nightly(now),
+      ask.onAgents(now, agents, apps),
+      ...ask.onMasters.map(async ([name, look]) => [name, await look(now)] as const),
     ])
-    const status = {
+    const answers = {
       cluster,
-      masters,
+      masters: await rows,
       lostLogs: knownNow(lostLogs) ?? [],
-      agents,
-      apps: apps_,
+      agents: await agents,
+      apps: await apps,
       backup,
       nightly,
       lock: saidOf(lock, held => held?.says ?? null),
     }
-    const here = { host: hostname(), cron: schedule.cron, hasStore: world.file.store !== undefined }
-    return { ...status, next: whatNext(status, knownNow(lock)?.next ?? [], here, now) }
+    const nodes = new Map([...onMasters, ...(knownNow(onAgents) ?? [])])
+    const causes = diagnose({ ...answers, nodes, run: knownNow(lock)?.run, here, now })
+    return { ...answers, causes, next: remediesOf(causes) }
   }
 }
 
 const unknownVersion = 'unknown'
 
-function askMaster(world: World, { name, address }: Pick<MasterRow, 'name' | 'address'>, quick: Pace, slow: Pace) {
+function askMaster(world: World, { name, address }: Pick<MasterRow, 'name' | 'address'>, asking: Asking) {
   const ask = {
-    version: askAgain(async () => (await askNode(world, name)).version ?? unknownVersion, slow),
-    zookeeper: askAgain(async () => (await serverState(world, name)).mode, quick),
-    mesos: askAgain(() => healthOf(world, name), quick),
+    version: asking(async () => (await askNode(world, name)).version ?? unknownVersion, someTime),
+    zookeeper: asking(async () => (await serverState(world, name)).mode),
+    mesos: asking(() => healthOf(world, name)),
     // Unlike other questions, an instance does not pass this one on to the leader.
-    marathon: askAgain(() => marathonRuns(serviceOn(world, name, 'marathon')), quick),
+    marathon: asking(() => marathonRuns(serviceOn(world, name, 'marathon'))),
   }
   return async (now: Date, marathonLeader: Promise<Answer<string>>): Promise<MasterRow> => {
     const [version, zookeeper, mesos, marathon, leader] = await Promise.all([

@@ -16,8 +16,8 @@ export interface LockHeld extends Pick<ClaimNode, 'run' | 'runbook' | 'who' | 's
 }
 
 /** Undefined if nobody holds it. @throws if neither ZooKeeper nor the disks answer */
-export async function lockHeld(world: World): Promise<LockHeld | undefined> {
-  const [inZookeeper, onDisks] = await Promise.allSettled([readLock(world), lookAtDisks(world)])
+export async function lockHeld(world: World, read = readLock): Promise<LockHeld | undefined> {
+  const [inZookeeper, onDisks] = await Promise.allSettled([read(world), lookAtDisks(world)])
   if (inZookeeper.status === 'fulfilled' && inZookeeper.value.claim) {
     const { claim, holder } = inZookeeper.value
     return { ...shown(claim.node), driver: living(holder?.node.who), where: 'ZooKeeper' }

@@ -2,7 +2,10 @@
 import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { refused } from '../base/errors.ts'
+import { Failed, refused } from '../base/errors.ts'
+import { waitingFor } from '../output/waiting.ts'
+import { provesDown } from '../survey/outage.ts'
+import { serverState } from '../survey/zookeeper-server.ts'
 import { sessionOptions } from '../survey/zookeeper-session.ts'
 import type { World } from '../world/world.ts'
 import { readClusterId } from '../zookeeper/session/cluster-id.ts'
@@ -20,7 +23,7 @@ import { type LockState, peekLockState } from './zookeeper/lock-state.ts'
  * @throws DcosctlError REFUSED if ZooKeeper has another /cluster-id; NoServer if none answers
  */
 export async function openLockSession(world: World, folder: string | undefined): Promise<Session> {
-  const session = await openSession(await sessionOptions(world))
+  const session = await newSession(world)
   try {
     return await checkedSession(world, session, folder)
   } catch (error) {
@@ -69,8 +72,23 @@ export async function refuseWhileLocked(world: World): Promise<void> {
 /** The lock in ZooKeeper. */
 export const readLock = (world: World): Promise<LockState> => withSession(world, peekLockState)
 
+/** Waits for no election and no frozen server: asks the first one that says that it serves. @throws Failed if none does */
+export async function readLockAtOnce(world: World): Promise<LockState> {
+  const { masters } = world.file
+  const serving = await Promise.any(masters.map(master => serverState(world, master.name).then(() => [master]))).catch(
+    ({ errors }: AggregateError) => {
+      if (errors.every(provesDown)) throw new Failed('ZooKeeper has no quorum')
+      return masters
+    },
+  )
+  return readLock({ ...world, file: { ...world.file, masters: serving } })
+}
+
+const newSession = async (world: World): Promise<Session> =>
+  waitingFor('a session in', 'ZooKeeper', openSession(await sessionOptions(world)))
+
 async function withSession<T>(world: World, question: (session: Session) => Promise<T>): Promise<T> {
-  const session = await openSession(await sessionOptions(world))
+  const session = await newSession(world)
   try {
     return await question(session)
   } finally {

@@ -7,6 +7,7 @@ import { finishAdvice } from '../dcos/interrupted-swap.ts'
 import { units } from '../dcos/units.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, NodeName } from '../plan/types.ts'
+import { withEstimates } from '../survey/estimates.ts'
 import { whoLeads } from '../survey/leaders.ts'
 import { discoverAgents } from '../survey/mesos-leader.ts'
 import { askNode } from '../survey/node.ts'
@@ -41,7 +42,7 @@ export async function planRestart(world: World, flags: RestartFlags, by: string)
     ),
   )
   refuseUnregistered(chosen, [...masters, ...agents.map(({ name }) => name)])
-  return restart({
+  const plan = restart({
     cluster: file.cluster,
     allMasters,
     masters: await withVersions(
@@ -56,6 +57,7 @@ export async function planRestart(world: World, flags: RestartFlags, by: string)
     patience: patienceOf(file),
     accepted,
   })
+  return withEstimates(plan)
 }
 
 /** A restart does not help an agent that Mesos refuses. @throws DcosctlError REFUSED */

@@ -1,5 +1,7 @@
 // Shows progress in one line, if there is a terminal.
 import { oneLine } from './one-line.ts'
+import { canRedraw } from './terminal.ts'
+import { hideWaiting } from './waiting.ts'
 
 export interface ProgressLine {
   show(text: string): void
@@ -7,10 +9,17 @@ export interface ProgressLine {
 }
 
 export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
-  if (!stream.isTTY || process.env.TERM === 'dumb') return { show: () => undefined, close: () => undefined }
+  if (!canRedraw(stream)) return { show: () => undefined, close: () => undefined }
   const clear = '\r\u001b[K'
+  let showWaiting: (() => void) | undefined
   return {
-    show: text => void stream.write(clear + oneLine(text).slice(0, (stream.columns || 80) - 1)),
-    close: () => void stream.write(clear),
+    show(text) {
+      showWaiting ??= hideWaiting()
+      stream.write(clear + oneLine(text).slice(0, (stream.columns || 80) - 1))
+    },
+    close() {
+      stream.write(clear)
+      showWaiting?.()
+    },
   }
 }

@@ -1,6 +1,7 @@
 // Asks one master's ZooKeeper server for its state.
 import type { Duplex } from 'node:stream'
 import { because } from '../base/errors.ts'
+import { waitingFor } from '../output/waiting.ts'
 import type { NodeName } from '../plan/types.ts'
 import { NodeError, PortClosed } from '../ssh/errors.ts'
 import { masterNames, notRunning, type World } from '../world/world.ts'
@@ -37,7 +38,7 @@ async function asked<T>(
 ): Promise<T> {
   const host = await hosts.host(node)
   try {
-    return await ask(await host.connect(zookeeperPort, { within }), within)
+    return await waitingFor('ZooKeeper on', node, ask(await host.connect(zookeeperPort, { within }), within))
   } catch (error) {
     throw named(node, error)
   }

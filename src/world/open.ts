@@ -5,6 +5,7 @@ import type { ClusterFile } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { seconds } from '../config/time-limits.ts'
 import { identityProblems, type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
+import { waitingFor } from '../output/waiting.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { Host, Hosts } from '../ssh/host.ts'
 import { defaultKeepalive, openHosts } from '../ssh/hosts.ts'
@@ -33,7 +34,7 @@ export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): Wo
     hosts: {
       host(name) {
         const hosts = reached.get(name)
-        if (hosts) return hosts.host(name)
+        if (hosts) return waitingFor('the login to', name, hosts.host(name))
         throw refused(`There is no node ${name} in ${file.cluster.name}.`)
       },
       close: async () => void (await Promise.all([...new Set(reached.values())].map(hosts => hosts.close()))),

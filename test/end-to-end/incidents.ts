@@ -23,6 +23,8 @@ export interface Incident extends Omit<Person, 'act'> {
   readonly name: string
   /** What the person does otherwise than by typing, once a suggestion asks for it. */
   readonly asked?: readonly { readonly words: RegExp; does(scene: Scene): Promise<unknown> }[]
+  /** What the first `dcosctl status` must begin with. */
+  readonly cause?: RegExp
   happens(scene: Scene): Promise<unknown>
   /** Asked of the lab itself. */
   isOver(scene: Scene): Promise<boolean>
@@ -59,7 +61,7 @@ const fillDisk = `
   cp -a /root/dcos/. /var/lib/dcos
   mkdir /var/lib/dcos/core-dumps
   dd if=/dev/zero of=/var/lib/dcos/core-dumps/core.4711 bs=4k 2>/dev/null || true
-  systemctl start $units`
+  systemctl start --no-block $units`
 
 export const incidents: readonly Incident[] = [
   {
@@ -111,6 +113,7 @@ export const incidents: readonly Incident[] = [
   },
   {
     name: 'ZooKeeper is stopped on two of three masters',
+    cause: /^ZooKeeper on m1 has been stopped since/,
     happens: ({ lab }) => everywhere(lab, 'systemctl stop dcos-exhibitor', ['m1', 'm2']),
     isOver: isServing('m1', 'm2', 'm3'),
   },
@@ -125,10 +128,19 @@ export const incidents: readonly Incident[] = [
     isOver: async ({ desk }) => (await desk.type('dcosctl check')).exit === 0,
   },
   {
-    name: "the disk of a master's ZooKeeper is full",
-    happens: ({ lab }) => onNode(lab, 'm3', fillDisk, 100),
-    asked: [{ words: /free space|what fills/, does: ({ lab }) => onNode(lab, 'm3', 'rm -r /var/lib/dcos/core-dumps') }],
-    isOver: isServing('m3'),
+    name: 'ZooKeeper is frozen on one master',
+    cause: /^ZooKeeper on m2 is frozen/,
+    happens: ({ lab }) => lab.fault('zookeeper-frozen', 'm2'),
+    isOver: isServing('m2'),
+  },
+  {
+    name: "old files fill ZooKeeper's disk on two masters",
+    cause: /^ZooKeeper's disk is full on m2 and m3\. Not ZooKeeper's on m2: core\.4711/,
+    happens: ({ lab }) => everywhere(lab, fillDisk, ['m2', 'm3']),
+    async isOver(scene) {
+      await everywhere(scene.lab, 'test -s /root/core.4711', ['m2', 'm3'])
+      return (await isServing('m1', 'm2', 'm3')(scene)) && allApps(scene)
+    },
   },
   {
     name: "a backup is due, and the master with ZooKeeper's leader can't be reached by SSH",

@@ -40,6 +40,7 @@ describe('nights on call', unless(why), () => {
     const night = await nightOf(scene, incident)
 
     keepTranscript(incident.name, night)
+    if (incident.cause) expect(night.transcript.replace(/^.*\n/, '')).toMatch(incident.cause)
     expect(night.isSolved, night.transcript).toBe(true)
     expect(await incident.isOver(scene), night.transcript).toBe(true)
   })

@@ -21,8 +21,8 @@ test('a slow question holds up no round, is not asked twice at once, and its ans
     return slow.promise
   }, quick)
 
-  expect(await ask(at(0))).toEqual({ trouble: 'no answer yet' })
-  expect(await ask(at(5))).toEqual({ trouble: 'no answer yet' })
+  expect(await ask(at(0))).toEqual({ trouble: 'no answer yet', isPending: true })
+  expect(await ask(at(5))).toEqual({ trouble: 'no answer yet', isPending: true })
   slow.resolve('follower')
   expect(await ask(at(10))).toEqual({ value: 'follower' })
   expect(questions).toBe(1)

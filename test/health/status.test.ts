@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { ClusterStatus } from '../../src/health/cluster-status.ts'
-import { statusOfCluster } from '../../src/health/status.ts'
+import { oneLook, statusOfCluster } from '../../src/health/status.ts'
 import { statusPage } from '../../src/health/status-page.ts'
 import { backupWriter } from '../../src/store/backup-writer.ts'
 import { once } from '../../src/store/bytes.ts'
@@ -49,6 +49,7 @@ const well: ClusterStatus = {
   lock: { value: null },
   backup: { value: { newest: { ...newest, limits: [], isOutdated: false }, apps: null, passedOver: [] } },
   nightly: { value: { cron: '0 2 * * *', problems: [] } },
+  causes: [],
   next: [],
 }
 
@@ -111,10 +112,40 @@ test('a master that refuses the login may lead: nobody says that there is no quo
   expect(page).toMatch(/^Quorum .*; Mesos 2 of 3, 1 unknown$/m)
 })
 
-test('what to type next stands below, as at the end of an error', () => {
-  const page = statusPage({ ...well, next: ['find out what is wrong:  dcosctl check'] }, now)
+test('the cause and what to type stand first, and its symptom is marked below', () => {
+  const next = ['restart it:  dcosctl node exec m1']
+  const causes = [
+    { id: 'frozen', nodes: ['m1'], says: 'ZooKeeper on m1 is frozen.', next, explains: ['zookeeper:m1' as const] },
+  ]
+  const masters = [{ ...master, zookeeper: { trouble: 'no answer' }, marathon: { trouble: 'it answers with 500' } }]
 
-  expect(page).toMatch(/\n\nTry this:\n {2}\* find out what is wrong: {2}dcosctl check$/)
+  const page = statusPage({ ...well, masters, causes, next }, now)
+
+  expect(page.split('\n').slice(0, 3)).toEqual(['ZooKeeper on m1 is frozen.', 'Try this:', `  * ${next[0]}`])
+  expect(page).toContain('  m1: no answer (cause: frozen)\n  m1: it answers with 500\n')
+})
+
+test('a majority without a leader is not called "no quorum"', () => {
+  const masters = [{ value: 'standby' }, { value: 'standby' }, { trouble: 'refused', isDown: true as const }]
+
+  expect(statusPage({ ...well, masters: masters.map(mesos => ({ ...master, mesos })) }, now)).toContain(
+    'Mesos 2 of 3, NO LEADER',
+  )
+})
+
+test('while a login hangs, the others are shown, and that master has not answered yet', async () => {
+  const { world } = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  const login = Promise.withResolvers<void>()
+  const host = async (name: string) =>
+    (name === 'm2' ? login.promise : Promise.resolve()).then(() => world.hosts.host(name))
+  const { whole, soFar } = oneLook({ ...world, hosts: { ...world.hosts, host } }, now)
+
+  await expect
+    .poll(async () => statusPage(await soFar(), now), { timeout: 20_000 })
+    .toMatch(/^m2 has not answered yet\..*\nm3 +\S+ +2\.1\.1/s)
+  login.resolve()
+
+  expect(statusPage(await whole, now)).not.toContain('yet')
 })
 
 test('the newest good backup is shown with what it can no longer restore, and newer bad ones with why', () => {

@@ -1,0 +1,150 @@
+// Looks on a node for what stops its services, by one quick script. Pure parser beside it.
+import { fullDisksFunction } from './full-disks.ts'
+import { mesosFolderFunction } from './mesos-folders.ts'
+import { certificatesIn } from './node-host.ts'
+import { readSaid, sayFunction } from './said.ts'
+import { dcosData, zookeeperData, zookeeperTransactions } from './service-data.ts'
+import { units } from './units.ts'
+
+const services = ['zookeeper', 'mesosMaster', 'marathon', 'agent', 'publicAgent'] as const
+export type WatchedService = (typeof services)[number]
+
+const damage =
+  'Unable to load database|CRC check failed|Unreasonable length|Not able to find valid snapshots|Corruption:'
+
+/** Lines of a log that name a cause, the most telling first. Stack traces and what follows from a cause are left out. */
+const telling = [
+  'No space left on device|Read-only file system|Input/output error|Permission denied|OutOfMemoryError|Time is not synchronized',
+  damage,
+  'Address already in use|EADDRINUSE|Incompatible agent info|Migration is already in progress|EXIT with status|Check failed|Failed at step',
+  'FATAL|ERROR|Error|Exception|[Ff]ailed to',
+]
+
+const certificates = ['root', 'client'].map(name => `${dcosData}/exhibitor-tls-artifacts/${name}-cert.pem`)
+
+/**
+ * Works with systemd 219 (EL7). Only reads, and reads logs only of services that don't listen.
+ * Foreign files are those beside ZooKeeper's data, and dumps and archives beside other services' data.
+ */
+export const nodeEvidenceScript = `
+${sayFunction}
+${mesosFolderFunction}
+${fullDisksFunction}
+export LC_ALL=C
+echo "now=$(date +%s)"
+read -r up rest </proc/uptime
+echo "uptime=$up"
+if [ -e /etc/mesosphere/roles/master ]; then role=master; wanted='${units.zookeeper}:0885 ${units.mesosMaster}:13BA ${units.marathon}:1F90'
+elif [ -e /etc/mesosphere/roles/slave_public ]; then role=agent; wanted=${units.publicAgent}:13BB
+else role=agent; wanted=${units.agent}:13BB; fi
+fullDisks "$(mesosFolder $role)" | while read -r free mount; do
+  say "full $mount" "$free"
+  for folder in ${zookeeperData.root}/snapshot ${zookeeperTransactions}; do
+    [ "$(df -P $folder 2>/dev/null | awk 'NR == 2 { print $6 }')" = "$mount" ] || continue
+    say "zookeeper $mount" yes
+    case $mount in ${dcosData}/*) from=$mount ;; *) from=${dcosData} ;; esac
+    timeout 3 find "$from/" -xdev \\( -name 'version-2*' -o -name '*dcosctl*' -o -name '*[![:print:]]*' \\) -prune -o -type f -size +1024k \\
+      \\( -path '${zookeeperData.root}/*' ! -name 'log.*' ! -name 'snapshot.*' -o -name '*.hprof' -o -name core -o -name 'core.[0-9]*' -o -name '*.tar' -o -name '*.tgz' -o -name '*.tar.*' \\) \\
+      -printf '%s %u %p\\n' 2>/dev/null | sort -rn | head -n 10 | while read -r file; do say "foreign $mount" "$file"; done
+    say room "$(df -Pk /root | awk 'NR == 2 { print $4 }')"
+    break
+  done
+done
+frozen=$(grep -ls '^State:.[Tt]' /proc/[0-9]*/status)
+for each in $wanted; do
+  unit=\${each%:*}
+  shown=$(timeout 3 systemctl show -p ActiveState,SubState,NRestarts,ExecMainStartTimestampMonotonic,InactiveEnterTimestampMonotonic "$unit" 2>/dev/null)
+  echo "unit $unit="$shown
+  for status in $frozen; do grep -qs "/$unit.service" "\${status%/*}/cgroup" && echo "frozen $unit=yes"; done
+  grep -qs ":\${each#*:} 0*:0000 0A" /proc/net/tcp /proc/net/tcp6 && continue
+  log=$(timeout 3 journalctl --quiet --no-pager --output=cat --reverse --since='3 minutes ago' -u "$unit" 2>/dev/null | head -n 1000)
+  for pattern in ${telling.map(pattern => `'${pattern}'`).join(' ')}; do
+    line=$(printf '%s\\n' "$log" | grep -v -e '^[[:space:]]' -e '^Failed to start' | grep -E -m 1 "$pattern") && say "log $unit" "$line" && break
+  done
+done
+for file in /run/dcos/pki/CA/ca-bundle.crt ${certificates.join(' ')}; do
+  [ ! -f $file ] || say "certificate $file" "$(head -c 65536 $file)"
+done
+`
+
+export interface FullDisk {
+  readonly mount: string
+  readonly hasZookeeper: boolean
+  /** The largest files on ZooKeeper's disk that no service needs. */
+  readonly foreign: readonly { readonly path: string; readonly bytes: number; readonly owner: string }[]
+}
+
+export interface UnitEvidence {
+  readonly service: WatchedService
+  /** `restarting`: it has ended or its start has failed, and systemd tries again. */
+  readonly is: 'running' | 'frozen' | 'restarting' | 'stopped'
+  /** For how long it has been running, or stopped. */
+  readonly seconds: number | undefined
+  /** The line of its log that tells most, if it does not listen. */
+  readonly log: string | undefined
+}
+
+export interface NodeEvidence {
+  /** Its clock, in seconds since 1970. */
+  readonly now: number | undefined
+  readonly full: readonly FullDisk[]
+  /** Free bytes in /root, if ZooKeeper's disk is full. */
+  readonly room: number
+  readonly units: readonly UnitEvidence[]
+  /** When the last one in each file ends, ISO 8601. */
+  readonly certificates: readonly { readonly path: string; readonly until: string }[]
+}
+
+/** What the node could not tell is left out. */
+export function readNodeEvidence(output: string): NodeEvidence {
+  const { said: lines, value } = readSaid(output)
+  const namesBelow = (key: string) =>
+    lines.flatMap(([name]) => (name.startsWith(`${key} /`) ? [name.slice(key.length + 1)] : []))
+  return {
+    now: positive(value('now')),
+    room: (positive(value('room')) ?? 0) * 1024,
+    full: namesBelow('full').map(mount => ({
+      mount,
+      hasZookeeper: value(`zookeeper ${mount}`) !== undefined,
+      foreign: lines.flatMap(([name, text]) => {
+        const [, bytes, owner, path] = (name === `foreign ${mount}` && /^(\d{1,15}) (\S+) (\/.*)$/.exec(text)) || []
+        return owner && path ? [{ path, owner, bytes: Number(bytes) }] : []
+      }),
+    })),
+    units: services.flatMap(service => unitIn(service, value) ?? []),
+    certificates: namesBelow('certificate').flatMap(path => {
+      const until = certificatesIn(value(`certificate ${path}`) ?? '')
+        .map(each => each.until.toISOString())
+        .toSorted()
+        .at(-1)
+      return until === undefined ? [] : [{ path, until }]
+    }),
+  }
+}
+
+const positive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.test(text) && Number(text)) || undefined
+
+/** Seconds. One that systemd has just started again, and that complains, is about to end again. */
+const lastsAtLeast = 30
+
+function unitIn(service: WatchedService, value: (name: string) => string | undefined): UnitEvidence | undefined {
+  const unit = units[service]
+  const property = (name: string) => new RegExp(`\\b${name}=(\\S*)`).exec(value(`unit ${unit}`) ?? '')?.[1]
+  const since = (name: string): number | undefined => {
+    const [now, then] = [positive(value('uptime')), positive(property(`${name}TimestampMonotonic`))]
+    return now === undefined || then === undefined ? undefined : Math.max(0, now - then / 1e6)
+  }
+  const [state, log] = [property('ActiveState'), value(`log ${unit}`)?.slice(0, 240)]
+  if (state === undefined) return undefined
+  if (state === 'inactive' || state === 'failed')
+    return { service, is: 'stopped', seconds: since('InactiveEnter'), log }
+  const seconds = since('ExecMainStart')
+  const endsAgain = log !== undefined && property('NRestarts') !== '0' && (seconds ?? 0) < lastsAtLeast
+  const isRestarting = /^(auto-restart|start-pre)/.test(property('SubState') ?? '') || endsAgain
+  return { service, is: value(`frozen ${unit}`) ? 'frozen' : isRestarting ? 'restarting' : 'running', seconds, log }
+}
+
+export const saysDamaged = (log = ''): boolean => new RegExp(damage).test(log)
+
+/** ZooKeeper's unit does not start while the clock is not in sync (dcos/dcos#3594). */
+export const saysClockIsOff = (log = ''): boolean => log.includes('Time is not synchronized')

@@ -1,0 +1,64 @@
+// From evidence to causes and what to type, worst first. Pure. A new cause is a row in the file of its topic.
+import { listSome } from '../../cluster/list-some.ts'
+import type { Answer, Cause, Symptom } from '../cluster-status.ts'
+import { appCauses, appsLost } from './apps.ts'
+import type { CauseRow, Evidence } from './cause.ts'
+import { hostCauses } from './hosts.ts'
+import { serviceCauses } from './services.ts'
+import { followingFrom, symptomsOf } from './symptoms.ts'
+import { backupCauses, halfUpgraded } from './upkeep.ts'
+
+const isPending = (answer: Answer<unknown>): boolean => 'trouble' in answer && answer.isPending === true
+
+const run: CauseRow = { id: 'run', find: evidence => (evidence.run ? [evidence.run] : []) }
+
+const noAnswerYet: CauseRow = {
+  id: 'no-answer-yet',
+  find({ masters, agents, apps, lock, backup }) {
+    const nodes = masters.flatMap(({ name, version, zookeeper, mesos, marathon }) =>
+      [version, zookeeper, mesos, marathon].some(isPending) ? [name] : [],
+    )
+    const others = Object.entries({ ZooKeeper: lock, Mesos: agents, Marathon: apps, 'The store': backup })
+    const late =
+      nodes.length > 0 ? nodes : others.flatMap(([name, answer]) => (isPending(answer) ? [name] : [])).slice(0, 1)
+    const says = `${listSome(late)} ${late.length > 1 ? 'have' : 'has'} not answered yet.`
+    return late.length === 0 ? [] : [{ nodes, says, next: [] }]
+  },
+}
+
+export const unexplained: CauseRow = {
+  id: 'unexplained',
+  find(evidence, open) {
+    const troubles = new Set(
+      [...symptomsOf(evidence)].flatMap(([symptom, saw]) => (open.has(symptom) && saw ? [saw] : [])),
+    )
+    return [...troubles].map(says => ({ says, next: ['find out what is wrong:  dcosctl check'] }))
+  },
+}
+
+const withoutRun = [...hostCauses, ...serviceCauses, noAnswerYet, unexplained, halfUpgraded, ...appCauses]
+
+/** A run stops services on purpose: nobody may be told to start them. */
+const besideRun = [run, ...hostCauses, noAnswerYet]
+
+export const causeIds: ReadonlySet<string> = new Set([...besideRun, ...withoutRun, ...backupCauses].map(({ id }) => id))
+
+export function diagnose(evidence: Evidence): readonly Cause[] {
+  const open = new Set(symptomsOf(evidence).keys())
+  const isWhole = open.size === 0
+  const ask = ({ id, find }: CauseRow): readonly Cause[] =>
+    find(evidence, open).map(({ says, next, nodes = [], explains = [] }) => {
+      const own = explains.filter(symptom => open.has(symptom))
+      const all = new Set<Symptom>([...own, ...own.flatMap(symptom => followingFrom(symptom, evidence))])
+      return { id, nodes, says: asSentence(says), next, explains: [...all].filter(symptom => open.delete(symptom)) }
+    })
+  if (evidence.run || isPending(evidence.lock)) return besideRun.flatMap(ask)
+  const causes = withoutRun.flatMap(ask)
+  // A backup taken now would become the newest one, and hold the damage.
+  const mayBackUp = isWhole && !causes.some(({ id }) => id === appsLost.id || id === halfUpgraded.id)
+  return mayBackUp ? [...causes, ...backupCauses.flatMap(ask)] : causes
+}
+
+/** Names of nodes keep their case. */
+const asSentence = (text: string): string =>
+  text.replace(/^(the|no|none|nothing)\b/, word => word.charAt(0).toUpperCase() + word.slice(1)).replace(/\.?$/, '.')

@@ -1,0 +1,136 @@
+// Causes in ZooKeeper, Mesos and Marathon themselves. Each waits for the one before it, so they are asked in this order.
+import { onlyOneOut } from '../../cluster/zookeeper-members.ts'
+import { saysDamaged, type WatchedService } from '../../dcos/node-evidence.ts'
+import { asRootOn, logsOf, restartCommand, units } from '../../dcos/units.ts'
+import { sayRoughly } from '../../output/durations.ts'
+import { restoreAllLogs, sayLostLogs } from '../../survey/lost-logs.ts'
+import { forgetAdvice, sayUnreachable } from '../../survey/unreachable-agents.ts'
+import { knownNow, type Symptom } from '../cluster-status.ts'
+import { type Ailing, ailing, type CauseRow, type Evidence, type Found, sayMoment } from './cause.ts'
+
+type OfUnit = (unit: Ailing, evidence: Evidence) => Found | false
+
+const ofUnits = (id: string, services: readonly WatchedService[], find: OfUnit): CauseRow => ({
+  id,
+  find: (evidence, open) =>
+    ailing(evidence, open).flatMap(unit => {
+      const found = services.includes(unit.service) && find(unit, evidence)
+      return found ? [{ nodes: [unit.node], explains: [unit.symptom], ...found }] : []
+    }),
+})
+
+/** How the service itself failed to answer, if it is on a master. */
+function troubleOf({ node, service }: Ailing, { masters }: Evidence) {
+  const row = masters.find(({ name }) => name === node)
+  const answer = service === 'zookeeper' ? row?.zookeeper : service === 'marathon' ? row?.marathon : row?.mesos
+  return answer && 'trouble' in answer ? answer : undefined
+}
+
+const readLog = ({ service, node }: Ailing): string => `read its log:  ${logsOf(service, node)} --since 5m`
+
+const stopped: OfUnit = ({ is, who, seconds, node, service }, { now }) =>
+  is === 'stopped' && {
+    says: `${who} ${seconds === undefined ? 'is stopped' : `has been stopped since ${sayMoment(now.getTime() - seconds * 1000)}`}.`,
+    next: [`start it:  ${asRootOn([node], `systemctl start --no-block ${units[service]}`)}`],
+  }
+
+/** Exhibitor keeps running while it starts ZooKeeper again and again. */
+const failing: OfUnit = unit =>
+  (unit.is === 'restarting' || (unit.log !== undefined && !isStarting(unit))) && {
+    says: `${unit.who} fails each time it starts${unit.log === undefined ? '' : `: "${unit.log}"`}.`,
+    next: [readLog(unit)],
+  }
+
+/** Exhibitor looks every 30 s, and Marathon takes as long. */
+const isStarting = ({ seconds }: Ailing): boolean => seconds !== undefined && seconds < 90
+
+const starting: OfUnit = (unit, evidence) =>
+  isStarting(unit) &&
+  !troubleOf(unit, evidence)?.isPending && {
+    says: `${unit.who} was started ${sayRoughly(unit.seconds ?? 0)} ago, and is not ready yet.`,
+    next: ['wait a minute, then look again:  dcosctl status'],
+  }
+
+const hung: OfUnit = (unit, evidence) =>
+  troubleOf(unit, evidence)?.isSilent === true && {
+    says: `${unit.who} runs, but does not answer.`,
+    next: [readLog(unit), `then, if it is not just busy, restart it:  ${restartCommand(unit.node, unit.service)}`],
+  }
+
+const unitCauses = (...services: readonly WatchedService[]): readonly CauseRow[] =>
+  Object.entries({ stopped, failing, starting, hung }).map(([id, find]) => ofUnits(id, services, find))
+
+const zookeeperDamaged = ofUnits('zookeeper-damaged', ['zookeeper'], (unit, { masters }) => {
+  const othersServe =
+    onlyOneOut(masters.map(({ name, zookeeper }) => ({ name, mode: knownNow(zookeeper) }))) === unit.node
+  return (
+    saysDamaged(unit.log) && {
+      says: `${unit.who} can't read its files: "${unit.log}".`,
+      next: othersServe
+        ? [`rebuild it from the other masters:  dcosctl restore --only zookeeper --node ${unit.node}`]
+        : [
+            'if no majority can be started, see what a restore would do:  dcosctl restore latest --only zookeeper --plan',
+          ],
+    }
+  )
+})
+
+const zookeeperCutOff = ofUnits(
+  'zookeeper-cut-off',
+  ['zookeeper'],
+  (unit, evidence) =>
+    troubleOf(unit, evidence)?.lacksQuorum === true && {
+      says: `${unit.who} runs, but agrees with no other on a leader. It needs their ports 2888 and 3888.`,
+      next: [readLog(unit)],
+    },
+)
+
+const logsLost: CauseRow = {
+  id: 'replicated-logs-lost',
+  find: ({ lostLogs, masters }) =>
+    lostLogs.length === 0
+      ? []
+      : [
+          {
+            nodes: lostLogs,
+            says: `Mesos has no majority: ${sayLostLogs(lostLogs)}.`,
+            next: [restoreAllLogs],
+            explains: masters.map(({ name }): Symptom => `mesos:${name}`),
+          },
+        ],
+}
+
+const agentRefused: CauseRow = {
+  id: 'agent-refused',
+  find: ({ agents }) =>
+    (knownNow(agents)?.refusals ?? []).map(({ node, why, remedy }) => ({
+      nodes: [node],
+      says: why,
+      next: [remedy],
+      explains: [`agent:${node}`],
+    })),
+}
+
+const agentReplaced: CauseRow = {
+  id: 'agent-replaced',
+  find: ({ agents }) =>
+    (knownNow(agents)?.unreachable ?? []).flatMap((lost): Found[] => {
+      const advice = lost.deactivated ? undefined : forgetAdvice([lost])
+      const nodes = 'node' in lost.host ? [lost.host.node] : []
+      return advice
+        ? [{ nodes, says: sayUnreachable(lost), next: [advice], explains: [`agent:${nodes[0] ?? lost.id}`] }]
+        : []
+    }),
+}
+
+export const serviceCauses: readonly CauseRow[] = [
+  zookeeperDamaged,
+  ...unitCauses('zookeeper'),
+  zookeeperCutOff,
+  logsLost,
+  ...unitCauses('mesosMaster'),
+  ...unitCauses('marathon'),
+  agentRefused,
+  agentReplaced,
+  ...unitCauses('agent', 'publicAgent'),
+]

@@ -1,0 +1,53 @@
+// What is not as it should be, whatever the reason; and which of it follows from what.
+import { type Answer, knownNow, type Symptom } from '../cluster-status.ts'
+import { type Evidence, lookedAt, zookeeperServes } from './cause.ts'
+
+/** Each with what was seen; undefined while the answer may still come. */
+export function symptomsOf(evidence: Evidence): ReadonlyMap<Symptom, string | undefined> {
+  const { masters, agents, apps } = evidence
+  const found = new Map<Symptom, string | undefined>()
+  const note = (symptom: Symptom, answer: Answer<unknown>): void => {
+    if ('trouble' in answer) found.set(symptom, answer.isPending ? undefined : answer.trouble)
+  }
+  for (const { name, version, zookeeper, mesos, marathon } of masters) {
+    note(`login:${name}`, version)
+    note(`zookeeper:${name}`, zookeeper)
+    note(`mesos:${name}`, mesos)
+    note(`marathon:${name}`, marathon)
+    if (knownNow(mesos)?.includes('not recovered'))
+      found.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
+  }
+  note('agents', agents)
+  note('apps', apps)
+  const { inactive = [], unreachable = [], refusals = [] } = knownNow(agents) ?? {}
+  const away = unreachable.flatMap(({ deactivated, host, id }) =>
+    deactivated ? [] : ['node' in host ? host.node : id],
+  )
+  for (const node of [...inactive, ...away, ...refusals.map(({ node }) => node)])
+    found.set(`agent:${node}`, `Mesos has lost its connection to ${node}`)
+  for (const [node, answer] of evidence.nodes) if ('trouble' in answer && answer.noLogin) note(`login:${node}`, answer)
+  return found
+}
+
+/** Symptoms that are sure to follow from this one. Only of nodes that were looked at, and whose services try to run. */
+export function followingFrom(symptom: Symptom, evidence: Evidence): readonly Symptom[] {
+  const { masters } = evidence
+  const [kind, node] = symptom.split(':')
+  const waiting = (service: string, as: 'zookeeper' | 'mesos' | 'marathon', isMeant: (node: string) => boolean) =>
+    lookedAt(evidence).flatMap(({ node, units }): Symptom[] =>
+      isMeant(node) && units.some(unit => unit.service === service && ['running', 'restarting'].includes(unit.is))
+        ? [`${as}:${node}`]
+        : [],
+    )
+  const hasLeader = (service: 'mesos' | 'marathon') => masters.some(master => knownNow(master[service]) === 'leader')
+  if (kind === 'zookeeper') {
+    const isOut = !zookeeperServes(evidence)
+    const isMeant = (other: string) => isOut || other === node
+    const lacksOthers = (other: string) =>
+      masters.some(({ name, zookeeper }) => name === other && 'trouble' in zookeeper && zookeeper.lacksQuorum)
+    const rest: Symptom[] = isOut ? [...waiting('zookeeper', 'zookeeper', lacksOthers), 'agents', 'apps'] : []
+    return [...waiting('mesosMaster', 'mesos', isMeant), ...waiting('marathon', 'marathon', isMeant), ...rest]
+  }
+  if (kind === 'mesos' && !hasLeader('mesos')) return [...waiting('marathon', 'marathon', () => true), 'agents', 'apps']
+  return kind === 'marathon' && !hasLeader('marathon') ? ['apps'] : []
+}

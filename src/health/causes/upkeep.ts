@@ -1,0 +1,71 @@
+// What does no harm yet: an upgrade that was given up, and backups that nobody can rely on.
+import { previousRuns } from '../../formats/cron-expression.ts'
+import { howToNameStore } from '../../world/open-store.ts'
+import { knownNow } from '../cluster-status.ts'
+import { type CauseRow, type Evidence, sayMoment } from './cause.ts'
+
+export const halfUpgraded: CauseRow = {
+  id: 'half-upgraded',
+  find({ masters }) {
+    const versions = new Set(masters.flatMap(({ version }) => knownNow(version) ?? []))
+    versions.delete('unknown')
+    const says = `The masters run different versions: ${[...versions].toSorted().join(' and ')}.`
+    return versions.size > 1 ? [{ says, next: ['finish the upgrade:  dcosctl upgrade'] }] : []
+  },
+}
+
+const storeUnusable: CauseRow = {
+  id: 'store-unusable',
+  find({ backup, here }) {
+    if ('value' in backup || backup.isPending) return []
+    if (!here.hasStore) return [{ says: 'There are no backups: the cluster file has no store.', next: howToNameStore }]
+    return [{ says: `The backups can't be read: ${backup.trouble}`, next: ['see what to do:  dcosctl backup list'] }]
+  },
+}
+
+const twoDays = 2 * 24 * 3600 * 1000
+
+/** An upgrade may cause one night to be skipped; two are a problem. */
+const secondLastDue = ({ here: { cron }, now }: Evidence): number =>
+  (cron === undefined ? undefined : previousRuns({ text: cron }, 2, now).at(-1)?.getTime()) ?? now.getTime() - twoDays
+
+const backupMissing: CauseRow = {
+  id: 'backup-missing',
+  find(evidence) {
+    const { backup, nightly, here } = evidence
+    const newest = knownNow(backup)?.newest
+    if (newest === undefined) return []
+    if (newest && Date.parse(newest.finished) >= secondLastDue(evidence)) {
+      const says = "The newest backup can't restore everything."
+      return newest.isOutdated ? [{ says, next: ['take a new backup:  dcosctl backup'] }] : []
+    }
+    const there = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
+    const next = [
+      'take a backup:  dcosctl backup',
+      there === '' && knownNow(nightly) === null
+        ? `then take one every night:  sudo dcosctl backup schedule --cron '${here.cron ?? '0 2 * * *'}'`
+        : `then ${there}see why none was taken at night:  dcosctl backup schedule show`,
+    ]
+    return [{ says: newest ? `No backup since ${sayMoment(newest.finished)}.` : 'There is no good backup.', next }]
+  },
+}
+
+const backupUnusable: CauseRow = {
+  id: 'backup-unusable',
+  find: ({ backup }) =>
+    (knownNow(backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why }) => ({
+      says: `Backup ${backup} is not usable: ${why}.`,
+      next: ['see why newer backups are not usable:  dcosctl backup list'],
+    })),
+}
+
+const scheduleBroken: CauseRow = {
+  id: 'schedule-broken',
+  find: ({ nightly }) =>
+    (knownNow(nightly)?.problems ?? []).slice(0, 1).map(problem => ({
+      says: `Backups are scheduled on this host, but ${problem}`,
+      next: ['see what is wrong with the schedule:  dcosctl backup schedule show'],
+    })),
+}
+
+export const backupCauses: readonly CauseRow[] = [storeUnusable, backupMissing, backupUnusable, scheduleBroken]

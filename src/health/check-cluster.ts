@@ -1,0 +1,63 @@
+// Runs `dcosctl check`.
+import type { Severity } from '../base/severity.ts'
+import type { Report } from '../cli/base-command.ts'
+import { recordFreeSpace } from '../disk/growth.ts'
+import { withWorld } from '../lock/with-world.ts'
+import type { ConfigFlag } from '../world/open-store.ts'
+import { causeLines } from './causes/say-causes.ts'
+import { runHealthChecks, selectChecks } from './check.ts'
+import { withCauses } from './check-causes.ts'
+import { withGauges } from './gauges.ts'
+import type { HealthCheck } from './health-check.ts'
+import { historyFor } from './history-for.ts'
+import { checkJson } from './json.ts'
+import { checkMetrics, junitXml } from './machine-formats.ts'
+import { rebuildAdvice } from './rebuild-advice.ts'
+import { checkFailure, checkTable, findingsPage } from './report.ts'
+import { sayStrictMode } from './say-strict-mode.ts'
+import { waitForNextLook } from './second-look.ts'
+
+interface CheckFlags extends ConfigFlag {
+  readonly name: string | undefined
+  readonly all: boolean
+  readonly record: boolean
+  readonly since: string | undefined
+  /** Undefined if it was not typed. */
+  readonly failOn: Severity | undefined
+  readonly format: 'text' | 'prometheus' | 'junit'
+  readonly colours: boolean
+}
+
+/** @throws DcosctlError USAGE */
+export function checkCluster(flags: CheckFlags): Promise<Report<ReturnType<typeof checkJson>>> {
+  const { name, all, format, colours } = flags
+  const chosen = selectChecks(name, all, flags.since !== undefined)
+  const hasBasics = chosen.some(({ isBasic }) => isBasic)
+  // Scripts wait with `until dcosctl check one-version`: a basic check that is named fails whatever its severity.
+  const failOn = flags.failOn ?? (name !== undefined && hasBasics ? 'note' : 'error')
+  return withWorld(flags, async world => {
+    const { cluster } = world.file
+    const recorded = await historyFor(cluster.name, flags, process.env)
+    const { history, gauges } =
+      all && format === 'prometheus' ? withGauges(recorded) : { history: recorded, gauges: [] }
+    const asked = history.past.length > 0 || !all ? chosen : chosen.filter(({ overTime }) => !overTime)
+    const run = (checks: readonly HealthCheck[]) =>
+      runHealthChecks(world, checks, history, all ? waitForNextLook : undefined)
+    const looksForCauses = name === undefined && hasBasics && format === 'text'
+    const { checks, causes } = looksForCauses
+      ? await withCauses(world, asked, run)
+      : { checks: await run(asked), causes: [] }
+    if (flags.record) await recordFreeSpace(world, [...world.nodes.keys()], process.env)
+
+    const open = checks.filter(({ cause }) => cause === undefined)
+    const [advice, reason] = await Promise.all([rebuildAdvice(world, open), sayStrictMode(world, open)])
+    const ending = checkFailure(cluster.name, checks, failOn, advice, reason, causes)
+    const pages = {
+      prometheus: () => checkMetrics(cluster, checks, gauges),
+      junit: () => junitXml(cluster.name, checks, failOn),
+      text: () =>
+        [...causeLines(causes), all ? findingsPage(checks, failOn, colours) : checkTable(checks, colours)].join('\n'),
+    }
+    return { text: pages[format](), json: checkJson(cluster, ending === undefined, checks, causes), ending }
+  })
+}

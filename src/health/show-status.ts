@@ -1,0 +1,28 @@
+// `dcosctl status`: shows what is known while answers are missing.
+import { canRedraw, showForNow, toStderr } from '../output/terminal.ts'
+import { hideWaiting } from '../output/waiting.ts'
+import type { World } from '../world/world.ts'
+import type { ClusterStatus } from './cluster-status.ts'
+import { oneLook } from './status.ts'
+import { statusPage } from './status-page.ts'
+
+/** Milliseconds. */
+const redrawsEvery = 500
+const printsAfter = 5000
+
+/** All of it goes to stderr. A terminal fills in; elsewhere the page is printed once, if it takes long. */
+export async function statusWithProgress(world: World): Promise<ClusterStatus> {
+  const { whole, soFar } = oneLook(world)
+  const page = async (): Promise<string> => statusPage(await soFar(), new Date())
+  const showWaiting = hideWaiting()
+  const timer = canRedraw(process.stderr)
+    ? setInterval(async () => showForNow((await page()).split('\n')), redrawsEvery)
+    : setTimeout(async () => toStderr(`${await page()}\n\nWaiting for the rest …\n\n`), printsAfter)
+  try {
+    return await whole
+  } finally {
+    clearTimeout(timer)
+    showForNow([])
+    showWaiting()
+  }
+}

@@ -1,0 +1,19 @@
+// Asks Marathon where the tasks of unhealthy apps failed last.
+import { z } from 'zod'
+import { askBigJson, type Service } from '../http/service.ts'
+
+const app = z.object({
+  instances: z.number(),
+  tasksRunning: z.number().default(0),
+  tasksUnhealthy: z.number().default(0),
+  lastTaskFailure: z.object({ slaveId: z.string().optional() }).optional(),
+})
+
+/** Their ids in Mesos. @throws UnexpectedAnswer */
+export async function agentsOfFailedTasks(marathon: Service): Promise<readonly string[]> {
+  const path = '/v2/apps?embed=apps.counts&embed=apps.lastTaskFailure'
+  const { apps } = await askBigJson(marathon, path, z.object({ apps: z.array(app) }))
+  return apps
+    .filter(({ instances, tasksRunning, tasksUnhealthy }) => tasksRunning < instances || tasksUnhealthy > 0)
+    .flatMap(({ lastTaskFailure }) => lastTaskFailure?.slaveId ?? [])
+}
