@@ -74,17 +74,7 @@ ${runExits}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Restore)
-    const { planRestore } = await import('../src/restore/plan-restore.ts')
-    const { planAgain, readSavedPlan } = await import('../src/runs/saved-plan.ts')
-    const { planAndRun } = await import('../src/runs/plan-and-run.ts')
-    const { refuseWhileLocked } = await import('../src/lock/session.ts')
-    const { releasingLeftovers } = await import('../src/runs/own-leftovers.ts')
-    const saved =
-      args.backup?.endsWith('.json') && (await readSavedPlan(args.backup, 'restore', givenFlags(flags, metadata)))
-    return planAndRun(this, flags, async world => {
-      const plan = saved ? await planAgain(world, saved) : await planRestore(world, args.backup, flags)
-      if (!flags.plan) await releasingLeftovers(world, () => refuseWhileLocked(world))
-      return plan
-    })
+    const { runRestore } = await import('../src/runs/run-restore.ts')
+    return runRestore(this, args.backup, flags, givenFlags(flags, metadata))
   }
 }

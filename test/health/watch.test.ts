@@ -54,6 +54,7 @@ test('Ctrl-C gives the terminal back, and answers with the last page', async () 
 test('only lines that changed are written again', async () => {
   const { terminal, shows, quit } = openPage()
   await shows(/^Apps +1, all healthy$/m)
+  await shows(/^There is no good backup/m)
   const before = terminal.written.length
   await until('another clock', 10, () => terminal.written.slice(before).some(text => text.includes('UTC')))
   await quit()
