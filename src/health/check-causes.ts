@@ -17,7 +17,7 @@ const sees: Readonly<Record<string, readonly string[]>> = {
   'one-version': ['login'],
 }
 
-export interface Explained {
+interface Explained {
   readonly checks: readonly CheckResult[]
   readonly causes: readonly Cause[]
 }

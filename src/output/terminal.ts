@@ -48,8 +48,9 @@ export function showForNow(lines: readonly string[]): void {
       .slice(0, (stderr.columns || 80) - 1),
   )
   if (next.join('\n') === shownForNow.join('\n')) return
-  const up = shownForNow.length > 1 ? `\u001b[${shownForNow.length - 1}A` : ''
-  stderr.write(`\r${up}\u001b[J${next.join('\n')}`)
+  // Line by line: tmux keeps a screen that is erased as a whole in its history.
+  const above = '\u001b[A\u001b[K'.repeat(Math.max(0, shownForNow.length - 1))
+  stderr.write(`\r\u001b[K${above}${next.join('\n')}`)
   shownForNow = next
 }
 

@@ -1,7 +1,7 @@
 // From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
 import { expect, test } from 'vitest'
 import { readNodeEvidence, type UnitEvidence } from '../../src/dcos/node-evidence.ts'
-import type { Evidence, LookedAt } from '../../src/health/causes/cause.ts'
+import type { ClusterEvidence, LookedAt } from '../../src/health/causes/cause.ts'
 import { causeIds, diagnose } from '../../src/health/causes/diagnose.ts'
 import { remediesOf, sayCauses } from '../../src/health/causes/say-causes.ts'
 import type { Agents, Answer, Apps, MasterRow } from '../../src/health/cluster-status.ts'
@@ -15,7 +15,7 @@ const down = { trouble: 'nothing listens', isDown: true } as const
 const waits = { trouble: 'has no quorum', isDown: true, lacksQuorum: true } as const
 const pending = { trouble: 'no answer yet', isPending: true } as const
 
-const masters = (changes: Record<string, Partial<MasterRow>> = {}): Pick<Evidence, 'masters'> => ({
+const masters = (changes: Record<string, Partial<MasterRow>> = {}): Pick<ClusterEvidence, 'masters'> => ({
   masters: names.map((name, at) => ({
     name,
     address: `127.0.0.1${at}`,
@@ -39,10 +39,10 @@ const host = (changes: Partial<LookedAt> = {}, unit: Partial<UnitEvidence> = {})
   )
   return { value: { now: 1, ahead: [0, 1], room: 1e10, full: [], certificates: [], units, ...changes } }
 }
-const nodes = (changes: Record<string, Answer<LookedAt>> = {}): Pick<Evidence, 'nodes'> => ({
+const nodes = (changes: Record<string, Answer<LookedAt>> = {}): Pick<ClusterEvidence, 'nodes'> => ({
   nodes: new Map([...names.map(name => [name, host()] as const), ...Object.entries(changes)]),
 })
-const agents = (changes: Partial<Agents> = {}): Pick<Evidence, 'agents'> => ({
+const agents = (changes: Partial<Agents> = {}): Pick<ClusterEvidence, 'agents'> => ({
   agents: {
     value: {
       active: 3,
@@ -55,7 +55,7 @@ const agents = (changes: Partial<Agents> = {}): Pick<Evidence, 'agents'> => ({
     },
   },
 })
-const apps = (changes: Partial<Apps> = {}): Pick<Evidence, 'apps'> => ({
+const apps = (changes: Partial<Apps> = {}): Pick<ClusterEvidence, 'apps'> => ({
   apps: { value: { all: 2, pods: 0, unhealthy: [], deploying: { deployments: 0, apps: [] }, ...changes } },
 })
 const zookeeperOfM2 = (unit: Partial<UnitEvidence>, zookeeper: Answer<string> = down) => ({
@@ -63,7 +63,7 @@ const zookeeperOfM2 = (unit: Partial<UnitEvidence>, zookeeper: Answer<string> = 
   ...nodes({ m2: host({}, { service: 'zookeeper', ...unit }) }),
 })
 
-const healthy: Evidence = {
+const healthy: ClusterEvidence = {
   cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
   ...masters(),
   ...nodes(),
@@ -77,9 +77,9 @@ const healthy: Evidence = {
   here: { host: 'desk', cron: undefined, hasStore: true },
   now: new Date('2026-11-20T05:00:00Z'),
 }
-const causes = (changes: Partial<Evidence>) => diagnose({ ...healthy, ...changes })
-const ids = (changes: Partial<Evidence>) => causes(changes).map(({ id }) => id)
-const next = (changes: Partial<Evidence>) => remediesOf(causes(changes)).join('\n')
+const causes = (changes: Partial<ClusterEvidence>) => diagnose({ ...healthy, ...changes })
+const ids = (changes: Partial<ClusterEvidence>) => causes(changes).map(({ id }) => id)
+const next = (changes: Partial<ClusterEvidence>) => remediesOf(causes(changes)).join('\n')
 
 const foreign = [{ path: '/var/lib/dcos/old backup.tar', bytes: 2 ** 25, owner: 'root' }]
 const full = [{ mount: '/var/lib/dcos', hasZookeeper: true, foreign }]
@@ -97,7 +97,7 @@ const paused = { run: { says: 'The upgrade is paused.', next: ['continue it:  dc
 const monday = new Date('2026-11-23T05:00:00Z')
 const oldId = { id: 'S1', since: '2026-11-20T04:00:00Z', host: { node: 'a2', address: '127.0.0.22' }, newId: 'S7' }
 
-const examples: Record<string, readonly [evidence: Partial<Evidence>, says: string, next: string]> = {
+const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, says: string, next: string]> = {
   run: [paused, 'is paused', 'dcosctl run resume'],
   'zookeeper-disk-full': [
     noQuorum,

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { toStderr } from '../../src/output/terminal.ts'
 import { hideWaiting, waitingFor } from '../../src/output/waiting.ts'
 
-const erase = '\r\u001b[J'
+const erase = '\r\u001b[K'
 const { isTTY } = process.stderr
 let written: string[]
 

@@ -6,7 +6,7 @@ import { type Answer, type Cause, type ClusterAnswers, knownNow, type Symptom } 
 /** `ahead`: by how many seconds its clock is ahead of ours, at least and at most. */
 export type LookedAt = NodeEvidence & { readonly ahead?: readonly [number, number] }
 
-export interface Evidence extends ClusterAnswers {
+export interface ClusterEvidence extends ClusterAnswers {
   /** The masters, and the agents that were looked at. */
   readonly nodes: ReadonlyMap<NodeName, Answer<LookedAt>>
   /** The run that holds the lock, in a sentence, and what to do about it. */
@@ -25,10 +25,10 @@ export type Found = Pick<Cause, 'says' | 'next'> & Partial<Pick<Cause, 'nodes' |
 export interface CauseRow {
   readonly id: string
   /** `open`: the symptoms that no row above has explained. */
-  find(evidence: Evidence, open: ReadonlySet<Symptom>): readonly Found[]
+  find(evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly Found[]
 }
 
-export const lookedAt = ({ nodes }: Evidence): readonly (LookedAt & { readonly node: NodeName })[] =>
+export const lookedAt = ({ nodes }: ClusterEvidence): readonly (LookedAt & { readonly node: NodeName })[] =>
   [...nodes].flatMap(([node, answer]) => ('value' in answer ? [{ ...answer.value, node }] : []))
 
 const services = {
@@ -47,7 +47,7 @@ export interface Ailing extends UnitEvidence {
 }
 
 /** The units of services whose trouble is not explained yet. */
-export const ailing = (evidence: Evidence, open: ReadonlySet<Symptom>): readonly Ailing[] =>
+export const ailing = (evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly Ailing[] =>
   lookedAt(evidence).flatMap(({ node, units }) =>
     units.flatMap(unit => {
       const [kind, name] = services[unit.service]

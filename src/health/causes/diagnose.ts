@@ -2,7 +2,7 @@
 import { listSome } from '../../cluster/list-some.ts'
 import type { Answer, Cause, Symptom } from '../cluster-status.ts'
 import { appCauses, appsLost } from './apps.ts'
-import type { CauseRow, Evidence } from './cause.ts'
+import type { CauseRow, ClusterEvidence } from './cause.ts'
 import { hostCauses } from './hosts.ts'
 import { serviceCauses } from './services.ts'
 import { followingFrom, symptomsOf } from './symptoms.ts'
@@ -43,7 +43,7 @@ const besideRun = [run, ...hostCauses, noAnswerYet]
 
 export const causeIds: ReadonlySet<string> = new Set([...besideRun, ...withoutRun, ...backupCauses].map(({ id }) => id))
 
-export function diagnose(evidence: Evidence): readonly Cause[] {
+export function diagnose(evidence: ClusterEvidence): readonly Cause[] {
   const open = new Set(symptomsOf(evidence).keys())
   const isWhole = open.size === 0
   const ask = ({ id, find }: CauseRow): readonly Cause[] =>

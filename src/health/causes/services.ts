@@ -6,9 +6,9 @@ import { sayRoughly } from '../../output/durations.ts'
 import { restoreAllLogs, sayLostLogs } from '../../survey/lost-logs.ts'
 import { forgetAdvice, sayUnreachable } from '../../survey/unreachable-agents.ts'
 import { knownNow, type Symptom } from '../cluster-status.ts'
-import { type Ailing, ailing, type CauseRow, type Evidence, type Found, sayMoment } from './cause.ts'
+import { type Ailing, ailing, type CauseRow, type ClusterEvidence, type Found, sayMoment } from './cause.ts'
 
-type OfUnit = (unit: Ailing, evidence: Evidence) => Found | false
+type OfUnit = (unit: Ailing, evidence: ClusterEvidence) => Found | false
 
 const ofUnits = (id: string, services: readonly WatchedService[], find: OfUnit): CauseRow => ({
   id,
@@ -20,7 +20,7 @@ const ofUnits = (id: string, services: readonly WatchedService[], find: OfUnit):
 })
 
 /** How the service itself failed to answer, if it is on a master. */
-function troubleOf({ node, service }: Ailing, { masters }: Evidence) {
+function troubleOf({ node, service }: Ailing, { masters }: ClusterEvidence) {
   const row = masters.find(({ name }) => name === node)
   const answer = service === 'zookeeper' ? row?.zookeeper : service === 'marathon' ? row?.marathon : row?.mesos
   return answer && 'trouble' in answer ? answer : undefined

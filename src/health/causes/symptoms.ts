@@ -1,9 +1,9 @@
 // What is not as it should be, whatever the reason; and which of it follows from what.
 import { type Answer, knownNow, type Symptom } from '../cluster-status.ts'
-import { type Evidence, lookedAt, zookeeperServes } from './cause.ts'
+import { type ClusterEvidence, lookedAt, zookeeperServes } from './cause.ts'
 
 /** Each with what was seen; undefined while the answer may still come. */
-export function symptomsOf(evidence: Evidence): ReadonlyMap<Symptom, string | undefined> {
+export function symptomsOf(evidence: ClusterEvidence): ReadonlyMap<Symptom, string | undefined> {
   const { masters, agents, apps } = evidence
   const found = new Map<Symptom, string | undefined>()
   const note = (symptom: Symptom, answer: Answer<unknown>): void => {
@@ -30,7 +30,7 @@ export function symptomsOf(evidence: Evidence): ReadonlyMap<Symptom, string | un
 }
 
 /** Symptoms that are sure to follow from this one. Only of nodes that were looked at, and whose services try to run. */
-export function followingFrom(symptom: Symptom, evidence: Evidence): readonly Symptom[] {
+export function followingFrom(symptom: Symptom, evidence: ClusterEvidence): readonly Symptom[] {
   const { masters } = evidence
   const [kind, node] = symptom.split(':')
   const waiting = (service: string, as: 'zookeeper' | 'mesos' | 'marathon', isMeant: (node: string) => boolean) =>

@@ -2,7 +2,7 @@
 import { previousRuns } from '../../formats/cron-expression.ts'
 import { howToNameStore } from '../../world/open-store.ts'
 import { knownNow } from '../cluster-status.ts'
-import { type CauseRow, type Evidence, sayMoment } from './cause.ts'
+import { type CauseRow, type ClusterEvidence, sayMoment } from './cause.ts'
 
 export const halfUpgraded: CauseRow = {
   id: 'half-upgraded',
@@ -26,7 +26,7 @@ const storeUnusable: CauseRow = {
 const twoDays = 2 * 24 * 3600 * 1000
 
 /** An upgrade may cause one night to be skipped; two are a problem. */
-const secondLastDue = ({ here: { cron }, now }: Evidence): number =>
+const secondLastDue = ({ here: { cron }, now }: ClusterEvidence): number =>
   (cron === undefined ? undefined : previousRuns({ text: cron }, 2, now).at(-1)?.getTime()) ?? now.getTime() - twoDays
 
 const backupMissing: CauseRow = {
