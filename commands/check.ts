@@ -28,6 +28,16 @@ ${exitList({ CHECK_FAILED: 'at least one check failed' })}`
   }
   static override flags = {
     all: Flags.boolean({ description: 'run every check' }),
+    before: Flags.option({
+      options: ['upgrade'] as const,
+      description: 'ask what an upgrade asks first, and answer yes or no',
+      exclusive: ['all', 'record', 'since', 'explain'],
+    })(),
+    'script-url': Flags.string({
+      description: 'with --before: as for upgrade',
+      helpValue: 'URL',
+      dependsOn: ['before'],
+    }),
     record: Flags.boolean({ description: 'save the current numbers on this host, for a later --since' }),
     since: Flags.string({
       description: 'show what got worse in this time, from the numbers that nightly backups and --record save',
@@ -58,9 +68,10 @@ ${exitList({ CHECK_FAILED: 'at least one check failed' })}`
       if (check) this.answer(explainCheck(check))
       return check
     }
-    const { checkCluster } = await import('../src/health/check-cluster.ts')
+    const { checkBefore, checkCluster } = await import('../src/health/check-cluster.ts')
     const failOn = givenFlags(flags, metadata).includes('fail-on') ? flags['fail-on'] : undefined
-    const { text, json, ending } = await checkCluster({
+    const { text, json, ending } = await (flags.before ? checkBefore : checkCluster)({
+      scriptUrl: flags['script-url'],
       ...flags,
       name: args.check,
       failOn,

@@ -19,7 +19,7 @@ ${runExits}`
     },
     '<%= config.bin %> disk --prune',
   ]
-  static override usage = 'disk [NODE... | --masters | --agents] [--prune [--plan]]'
+  static override usage = 'disk [NODE... | --masters | --agents] [--prune [--mount PATH] [--plan]]'
   static override strict = false
   static override args = { node: textArgument({ description: 'name or address of a node; any number of them' }) }
   static override flags = {
@@ -27,6 +27,11 @@ ${runExits}`
     masters: Flags.boolean({ description: 'only the masters' }),
     agents: Flags.boolean({ description: 'only the agents' }),
     prune: Flags.boolean({ description: 'delete unused files, packages, containers and images' }),
+    mount: Flags.string({
+      description: 'delete only on the disk that is mounted here',
+      helpValue: 'PATH',
+      dependsOn: ['prune'],
+    }),
     plan: Flags.boolean({
       description: 'show what --prune would delete and exit, without changing anything',
       dependsOn: ['prune'],
@@ -43,9 +48,11 @@ ${runExits}`
       if (!flags.prune) return this.#show(world.file.cluster, surveyed)
       const { planFreeDisk } = await import('../src/disk/plan-free-disk.ts')
       const { showOrRun } = await import('../src/runs/plan-and-run.ts')
-      const plan = planFreeDisk(world, surveyed)
+      const plan = planFreeDisk(world, surveyed, flags.mount)
       if (plan) return showOrRun(this, world, plan, flags)
-      this.answer('Nothing can be deleted. The limits are under `disk` in the cluster file.')
+      this.answer(
+        'Nothing can be deleted. The limits are under `disk` in the cluster file.\nSee what fills the disks:  dcosctl disk',
+      )
       return { stages: [] }
     })
   }

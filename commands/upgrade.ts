@@ -45,6 +45,7 @@ ${runExits}`
     const { planAgain, readSavedPlan } = await import('../src/runs/saved-plan.ts')
     const { showOrRun } = await import('../src/runs/plan-and-run.ts')
     const { prepareSignature } = await import('../src/backup/signature-notes.ts')
+    const { obstaclesTo, sayReadiness } = await import('../src/runs/before-upgrade.ts')
     const { whoami } = await import('../src/cli/whoami.ts')
     const { refuseWhileLocked } = await import('../src/lock/session.ts')
     const { releasingLeftovers } = await import('../src/runs/own-leftovers.ts')
@@ -55,6 +56,7 @@ ${runExits}`
       const plan = saved
         ? await planAgain(world, saved)
         : await planUpgrade(world, { ...flags, scriptUrl: flags['script-url'] }, whoami().user)
+      if (flags.plan && !this.jsonEnabled()) this.answer(`${sayReadiness(await obstaclesTo(plan, world))}\n\n`)
       return showOrRun(this, world, plan, flags, () => prepareSignature(world, this.tell))
     })
   }

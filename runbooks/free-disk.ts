@@ -12,6 +12,8 @@ export interface FreeDiskOptions {
     readonly address: string
     readonly deletable: ReadonlyMap<DeletableKind, readonly Deletable[]>
   }[]
+  /** Its full disk may have stopped it. */
+  readonly mayLackZookeeper?: boolean
   readonly notes: readonly string[]
 }
 
@@ -24,7 +26,7 @@ const titles: Readonly<Record<DeletableKind, string>> = {
   zookeeper: 'Delete old snapshots and logs of ZooKeeper',
 }
 
-export function freeDiskSpace({ cluster, limits, nodes, notes }: FreeDiskOptions): DcosPlan {
+export function freeDiskSpace({ cluster, limits, nodes, notes, mayLackZookeeper }: FreeDiskOptions): DcosPlan {
   const steps = deletableKinds.flatMap(kind => {
     const having = nodes.flatMap(({ node, address, deletable }) => {
       const items = deletable.get(kind) ?? []
@@ -35,7 +37,7 @@ export function freeDiskSpace({ cluster, limits, nodes, notes }: FreeDiskOptions
   return {
     format: 1,
     runbook: 'free-disk',
-    lock: 'changing',
+    lock: mayLackZookeeper ? 'changing-without-zookeeper' : 'changing',
     onFailure: 'pause',
     cluster,
     title: `Free disk space on the nodes of ${cluster.name}`,

@@ -15,7 +15,7 @@ const measuredFor = 480
 /** Measures a folder for two minutes at most. Arguments: see `deletableFunctions`. */
 export const nodeDiskScriptFor = (places: DiskPlaces, within = measuredFor): string => `${deletableFunctions(places)}
 hasTime() { [ "$(($(date +%s) - now))" -lt ${within} ]; }
-bytes() { hasTime && timeout 120 du -skx -- "$1" 2>/dev/null | { ! read -r kib _ || echo $((kib * 1024)); }; }
+bytes() { hasTime && timeout 120 du -skx \${2-} -- "$1" 2>/dev/null | { ! read -r kib _ || echo $((kib * 1024)); }; }
 # Size and free space in KiB, and where it is mounted.
 disk() {
   df -Pk -- "$1" | awk -v OFS='\\t' '
@@ -27,7 +27,10 @@ folder 'sandboxes' "$agent/slaves"
 folder 'persistent volumes' "$agent/volumes"
 folder 'Mesos images' "$agent/store"
 folder 'DC/OS packages' "$dcos/packages"
-folder 'ZooKeeper' "$zookeeper"
+# Dumps and archives beside its data are not ZooKeeper's.
+for part in snapshot transactions; do folder 'ZooKeeper' "$zookeeper/$part/version-2"; done
+others=$(bytes "$zookeeper" --exclude=version-2)
+[ "\${others:-0}" -lt 1048576 ] || printf 'use\\t%s\\t%s\\t%s\\n' "$(disk "$zookeeper")" "other files in ZooKeeper's folder" "$others"
 folder 'logs' "$logs"
 data=$(docker info -f '{{.DockerRootDir}}')
 if [ -d "$data" ]; then
@@ -96,12 +99,31 @@ export function readNodeDisks(output: string): NodeDisks {
     if (!disks.has(mount) && disks.size === mostDisks) continue
     const disk = disks.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(free) * 1024, uses: [] }
     disks.set(mount, disk)
-    if (kind === 'use') disk.uses.push({ what, bytes: isCount(size) ? Number(size) : null })
+    if (kind === 'use') addUse(disk.uses, what, isCount(size) ? Number(size) : null)
     if (kind === 'docker') disk.uses.push({ what: dockerNames.get(what) ?? `Docker ${what}`, bytes: dockerBytes(size) })
   }
   for (const { uses } of disks.values()) uses.sort((a, b) => sizeOf(b) - sizeOf(a))
   return { disks: [...disks.values()], deletable }
 }
+
+function addUse(uses: { what: string; bytes: number | null }[], what: string, bytes: number | null): void {
+  const known = uses.at(-1)
+  if (known?.what !== what) uses.push({ what, bytes })
+  else known.bytes = known.bytes === null || bytes === null ? null : known.bytes + bytes
+}
+
+/** As the script calls the folder in which each kind lies. */
+const folders: Readonly<Record<DeletableKind, readonly string[]>> = {
+  containers: ['container logs', 'Docker containers'],
+  images: ['container logs', 'Docker images'],
+  sandboxes: ['sandboxes'],
+  packages: ['DC/OS packages'],
+  journal: ['logs'],
+  zookeeper: ['ZooKeeper'],
+}
+
+export const liesOn = ({ disks }: NodeDisks, kind: DeletableKind, mount: string): boolean =>
+  disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => folders[kind].includes(what)))
 
 /** What can't be measured in time is probably the biggest. */
 const sizeOf = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? Number.MAX_VALUE

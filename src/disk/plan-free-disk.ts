@@ -6,21 +6,21 @@ import { listSome } from '../cluster/list-some.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { notes } from '../plan/words.ts'
 import type { World } from '../world/world.ts'
-import { mostListed, type NodeDisks } from './node-disks.ts'
+import { liesOn, mostListed, type NodeDisks } from './node-disks.ts'
 import { diskLimitsOf, type SurveyedDisks } from './survey-disks.ts'
 
 /** All of a plan is in memory, and in the journal of its run. */
 const mostPlanned = 20_000
 
 /** Undefined if there is nothing to delete. @throws DcosctlError REFUSED if the agents can't be listed */
-export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks): DcosPlan | undefined {
+export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks, mount?: string): DcosPlan | undefined {
   if (noAgents !== undefined)
     throw refused(`The agents can't be listed: ${noAgents}.`, 'free the masters only:  dcosctl disk --prune --masters')
   const all = nodes.flatMap(each => {
     const address = world.nodes.get(each.node)?.address
     return 'error' in each || address === undefined ? [] : [{ ...each, address }]
   })
-  const { planned, isAll } = biggest(all)
+  const { planned, isAll } = biggest(mount === undefined ? all : onlyOn(mount.replace(/(.)\/+$/, '$1'), all))
   const found = planned.flatMap(({ deletable }) => [...deletable])
   if (found.length === 0) return undefined
   const has = (kind: string) => found.some(([each]) => each === kind)
@@ -30,6 +30,7 @@ export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks): 
     cluster: world.file.cluster,
     limits: diskLimitsOf(world),
     nodes: planned,
+    mayLackZookeeper: mount !== undefined && has('zookeeper'),
     notes: notes(
       'Only what is listed here is deleted, and only if it is still unused and unchanged by then.',
       has('images') &&
@@ -45,6 +46,20 @@ export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks): 
       silent.length > 0 && `Not included, because they can't be reached: ${listSome(silent)}.`,
     ),
   })
+}
+
+/** @throws DcosctlError REFUSED if no node has such a disk */
+function onlyOn<N extends NodeDisks>(mount: string, nodes: readonly N[]): readonly N[] {
+  const mounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
+  if (!mounts.has(mount))
+    throw refused(
+      `dcosctl knows nothing to delete on ${mount}, only on ${listSome([...mounts]) || 'nodes that answer'}.`,
+      'see the disks:  dcosctl disk',
+    )
+  return nodes.map(node => ({
+    ...node,
+    deletable: new Map([...node.deletable].filter(([kind]) => liesOn(node, kind, mount))),
+  }))
 }
 
 type OfNode = Pick<NodeDisks, 'deletable'>

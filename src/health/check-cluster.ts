@@ -1,8 +1,10 @@
 // Runs `dcosctl check`.
+import { wrongUsage } from '../base/errors.ts'
 import type { Severity } from '../base/severity.ts'
 import type { Report } from '../cli/base-command.ts'
 import { recordFreeSpace } from '../disk/growth.ts'
 import { withWorld } from '../lock/with-world.ts'
+import type { checkBeforeUpgrade } from '../runs/before-upgrade.ts'
 import type { ConfigFlag } from '../world/open-store.ts'
 import { causeLines } from './causes/say-causes.ts'
 import { runHealthChecks, selectChecks } from './check.ts'
@@ -25,6 +27,7 @@ interface CheckFlags extends ConfigFlag {
   /** Undefined if it was not typed. */
   readonly failOn: Severity | undefined
   readonly format: 'text' | 'prometheus' | 'junit'
+  readonly scriptUrl: string | undefined
   readonly colours: boolean
 }
 
@@ -60,4 +63,15 @@ export function checkCluster(flags: CheckFlags): Promise<Report<ReturnType<typeo
     }
     return { text: pages[format](), json: checkJson(cluster, ending === undefined, checks, causes), ending }
   })
+}
+
+/** @throws DcosctlError USAGE */
+export async function checkBefore(flags: CheckFlags): ReturnType<typeof checkBeforeUpgrade> {
+  if (flags.name !== undefined || flags.format !== 'text')
+    throw wrongUsage(
+      '--before takes no name of a check and no --format.',
+      'for a script:  dcosctl check --before upgrade --json',
+    )
+  const before = await import('../runs/before-upgrade.ts')
+  return withWorld(flags, world => before.checkBeforeUpgrade(world, flags.scriptUrl))
 }

@@ -36,22 +36,28 @@ const escaped = (character: string): string =>
 export const canRedraw = (stream: { readonly isTTY?: boolean }): boolean =>
   stream.isTTY === true && process.env.TERM !== 'dumb'
 
-let shownForNow: readonly string[] = []
+let shownForNow = { text: '', rows: 0 }
 
-/** Lines on stderr that the next ones replace, and that go before anything else is written. Only on a terminal. */
+/**
+ * Lines on stderr that the next ones replace, and that go before anything else is written. Only on a terminal, and as
+ * many as fit. None is cut: half a command must not be copied.
+ */
 export function showForNow(lines: readonly string[]): void {
   const { stderr } = process
   if (!canRedraw(stderr)) return
-  const next = lines.slice(0, (stderr.rows || 24) - 1).map(line =>
-    escapeControls(line)
-      .replaceAll(/[\n\t]/g, ' ')
-      .slice(0, (stderr.columns || 80) - 1),
-  )
-  if (next.join('\n') === shownForNow.join('\n')) return
+  const fitting: string[] = []
+  let rows = 0
+  for (const line of lines.map(each => escapeControls(each).replaceAll(/[\n\t]/g, ' '))) {
+    const needs = Math.max(1, Math.ceil(line.length / (stderr.columns || 80)))
+    if (rows + needs >= (stderr.rows || 24)) break
+    fitting.push(line)
+    rows += needs
+  }
+  const text = fitting.join('\n')
+  if (text === shownForNow.text) return
   // Line by line: tmux keeps a screen that is erased as a whole in its history.
-  const above = '\u001b[A\u001b[K'.repeat(Math.max(0, shownForNow.length - 1))
-  stderr.write(`\r\u001b[K${above}${next.join('\n')}`)
-  shownForNow = next
+  stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, shownForNow.rows - 1))}${text}`)
+  shownForNow = { text, rows }
 }
 
 function write(stream: NodeJS.WriteStream, text: string): void {

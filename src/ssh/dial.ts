@@ -4,7 +4,7 @@ import ssh2, { type Algorithms, type AnyAuthMethod, type ServerHostKeyAlgorithm 
 import { hasCode } from '../base/errors.ts'
 import { fingerprint } from '../formats/ssh-key.ts'
 import { SshConnection } from './connection.ts'
-import { HostKeyChanged, HostKeyUnknown, LoginRefused, type NodeError, Unreachable } from './errors.ts'
+import { HostKeyChanged, HostKeyUnknown, LoginRefused, type NodeError, showHostKeys, Unreachable } from './errors.ts'
 import { ChosenKeysAgent, expandTilde, type Identity } from './identities.ts'
 import { type KnownKey, keyType, knownHostsName, verifyKey } from './known-hosts.ts'
 import { quote, quoteIfNeeded } from './quote.ts'
@@ -174,7 +174,7 @@ function trustKey({ name, host, port, knownHostsFile }: SshTarget, key: Buffer):
   const wire = key.toString('base64')
   const line = quote(`${knownHostsName(host, port)} ${keyType(wire)} ${wire}`)
   return [
-    `on ${name}, compare that with its own keys:  cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -`,
+    `on ${name}, compare that with its own keys:  ${showHostKeys}`,
     `then, if it is one of them, trust it:  echo ${line} >>${quoteIfNeeded(expandTilde(knownHostsFile))}`,
   ]
 }
@@ -215,6 +215,7 @@ function keyRefusal(target: SshTarget, key: Buffer): NodeError | undefined {
       return changed(
         target,
         `it shows ${shown}, known ${verdict.expected.length === 1 ? 'is' : 'are'} ${listKeys(verdict.expected)}`,
+        key,
       )
     case 'revoked':
       return new HostKeyChanged(target.name, {
@@ -229,17 +230,30 @@ function noSuchKeyType(target: SshTarget): HostKeyChanged {
   return changed(target, `it has no key of a type we know: ${listKeys(target.known)}`)
 }
 
-function changed(target: SshTarget, how: string): HostKeyChanged {
-  const name = knownHostsName(target.host, target.port)
-  const file = target.known[0]?.where.replace(/:\d+$/, '') ?? target.knownHostsFile
-  return new HostKeyChanged(target.name, {
+function changed(target: SshTarget, how: string, key?: Buffer): HostKeyChanged {
+  const { name, host, port } = target
+  const oldIn = [
+    ...new Set(target.known.filter(({ marker }) => marker === 'none').map(({ where }) => where.replace(/:\d+$/, ''))),
+  ]
+  const [file = target.knownHostsFile] = oldIn
+  const byHand = `ssh-keygen -R ${quote(knownHostsName(host, port))} -f ${quoteIfNeeded(expandTilde(file))}`
+  const ending = {
     what: `the host key of ${where(target)} changed: ${how}`,
     state: 'It may be another machine, a reinstalled one, or an attack. Nothing was run on it.',
     next: [
-      `if it was reinstalled, remove the old key:  ssh-keygen -R '${name}' -f ${file}`,
-      'then try again: the error then shows the new key, and how to trust it',
+      ...(key
+        ? [`if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${quoteIfNeeded(name)}`]
+        : []),
+      // A jump host has no name of its own, and neither has any host before `init`.
+      ...(key && name !== host
+        ? []
+        : [
+            `${key ? 'or ' : ''}on ${name}, read its keys:  ${showHostKeys}`,
+            `if they have changed, remove the old one and try again:  ${byHand}`,
+          ]),
     ],
-  })
+  }
+  return new HostKeyChanged(name, ending, key && { host, port, key, file, oldIn })
 }
 
 function listKeys(keys: readonly KnownKey[]): string {

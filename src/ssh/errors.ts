@@ -41,7 +41,22 @@ export class HostKeyUnknown extends NodeError {
 }
 
 /** known_hosts has another key for this host, or revokes this one. */
-export class HostKeyChanged extends NodeError {}
+export class HostKeyChanged extends NodeError {
+  /** Undefined if it is revoked, or of another type than all known ones. */
+  readonly offered: KeyToTrust | undefined
+  constructor(node: string, ending: Ending, offered?: KeyToTrust) {
+    super(node, ending)
+    this.offered = offered
+  }
+}
+
+export interface KeyToTrust extends OfferedKey {
+  /** The known_hosts file for new keys, and those with old ones. */
+  readonly file: string
+  readonly oldIn: readonly string[]
+}
+
+export const showHostKeys = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
 
 export class LoginRefused extends NodeError {}
 

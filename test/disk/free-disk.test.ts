@@ -263,3 +263,19 @@ test('the free space that is recorded tells how soon a disk is full', async () =
   expect(fullIn(past, { node: 'a1', mount: '/', free: 1 }, now)).toBeGreaterThan(0)
   expect(fullIn(past, { node: 'm1', mount: '/', free: 1 }, now)).toBeUndefined()
 })
+
+test('with a mount, only what lies on that disk is planned', () => {
+  const lines = [
+    'use\t100\t0\t/var/lib/mesos\tsandboxes\t9',
+    'use\t100\t90\t/\tlogs\t9',
+    'item\tsandboxes\t1\tS1/run\t9',
+    'item\tjournal\t2\tc0ffee/system@1.journal\t9',
+    'end',
+  ]
+  const plan = (mount: string) =>
+    planFreeDisk(fakeWorld().world, { nodes: [{ node: 'm1', ...readNodeDisks(lines.join('\n')) }] }, mount)
+
+  expect(plan('/var/lib/mesos/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/sandboxes'])
+  expect(plan('/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/journal'])
+  expect(() => plan('/srv')).toThrow('only on /var/lib/mesos, /')
+})

@@ -6,6 +6,8 @@ export const corruptZookeeper = `
   systemctl stop dcos-exhibitor
   cd ${zookeeperData}
   for file in snapshot/version-2/snapshot.* transactions/version-2/log.*; do
-    head -c 4000 /dev/urandom | dd of="$file" bs=100 seek=1 conv=notrunc 2>/dev/null
+    [ ! -e "$file" ] || head -c 4000 /dev/urandom | dd of="$file" conv=notrunc 2>/dev/null
   done
-  systemctl start dcos-exhibitor`
+  began=$(date +%s)
+  systemctl start --no-block dcos-exhibitor
+  until journalctl -u dcos-exhibitor --since "@$began" | grep -q 'Unable to load database'; do sleep 1; done`

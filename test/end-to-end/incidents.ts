@@ -108,7 +108,8 @@ export const incidents: readonly Incident[] = [
   },
   {
     name: 'ZooKeeper crashes again and again on one master',
-    happens: ({ lab }) => onNode(lab, 'm2', corruptZookeeper, 60),
+    cause: /^ZooKeeper on m2 can't read its files/,
+    happens: ({ lab }) => onNode(lab, 'm2', corruptZookeeper, 100),
     isOver: async ({ lab }) => /Mode: (leader|follower)/.test(await word(lab, 'm2', 'srvr')),
   },
   {

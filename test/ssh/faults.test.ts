@@ -219,7 +219,7 @@ test('a host that shows another key than the known one is refused, and both fing
 
   expect(refusal).toBeInstanceOf(HostKeyChanged)
   expect(refusal.message.match(/SHA256:\S+/g)).toHaveLength(2)
-  expect(refusal.next.join()).toContain('ssh-keygen -R')
+  expect(refusal.next.join()).toContain('dcosctl node trust')
 })
 
 test('a login that no key opens says what was tried; an encrypted key names ssh-add', async () => {

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { expect, test } from 'vitest'
+import { checkBeforeUpgrade } from '../../src/runs/before-upgrade.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { planUpgrade, type UpgradeFlags } from '../../src/upgrade/plan.ts'
 import { fakeWorld } from '../fake-world.ts'
@@ -103,4 +104,20 @@ test.each<[string, string | undefined, UpgradeFlags & { readonly runs?: string }
   ],
 ])('there is no plan when %s', async (_why, script, flags, message) => {
   await expect(planned(script, flags)).rejects.toThrow(message)
+})
+
+test('asked before an upgrade, the answer is no with the reason, also if there can be no plan', async () => {
+  const root = scratch()
+  const fake = fakeWorld({ store: directoryStore(root), agents: 1, file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  fake.node('m1').script = scriptFor('2.1.1', '2.2.1')
+  fake.node('m3').recovered = false
+
+  const unhealthy = await checkBeforeUpgrade(fake.world, url)
+  fake.node('m2').zookeeper = 'closed'
+  const unplanned = await checkBeforeUpgrade(fake.world, url)
+
+  expect(unhealthy.json.obstacles.map(({ id }) => id)).toContain('registrar-recovered')
+  expect(unplanned.text).toMatch(/^No, .*ZooKeeper is not running on m2/s)
+  expect([unhealthy.ending?.exitCode, unplanned.ending?.exitCode]).toEqual([3, 3])
+  expect(await readdir(root)).toEqual([])
 })

@@ -43,7 +43,7 @@ function makeRoom({ node, room, mount, foreign }: FullDisk & { readonly node: st
 }
 
 const freeSpaceOn = (node: string, mount: string): string =>
-  `free space on ${mount}; it shows first what it would delete:  dcosctl disk ${node} --prune`
+  `free space there; it shows first what it would delete:  dcosctl disk ${node} --prune --mount ${quoteIfNeeded(mount)}`
 
 const diskFull: CauseRow = {
   id: 'disk-full',

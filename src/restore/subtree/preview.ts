@@ -55,10 +55,10 @@ function staying({ subtree, wanted, difference }: Planned): readonly string[] {
   const { how } = subtree
   return notes(
     stays.differing > 0 &&
-      `Different from the backup, not changed: ${counted(stays.differing, 'znode')} (--how overwrite would).`,
+      `Changed since the backup, and kept: ${counted(stays.differing, 'znode')}. --how overwrite would undo that.`,
     stays.unknown > 0 &&
       how !== 'mirror' &&
-      `Not in the backup, not deleted: ${counted(stays.unknown, 'znode')} (--how mirror would).`,
+      `Created since the backup, and kept: ${counted(stays.unknown, 'znode')}. --how mirror would delete them.`,
     stays.unknown > 0 &&
       how === 'mirror' &&
       `Not in the backup, not deleted: ${counted(stays.unknown, 'znode')}, because clients have ephemeral znodes there.`,

@@ -1,0 +1,29 @@
+// `dcosctl node trust`: replaces the host key of a node that was reinstalled.
+import { Flags } from '@oclif/core'
+import { textArgument } from '../../src/cli/argument.ts'
+import { BaseCommand } from '../../src/cli/base-command.ts'
+
+export default class NodeTrust extends BaseCommand {
+  static override summary = "Compare a node's new host key, and replace the old one."
+  static override description =
+    'Get the fingerprint from the console of the node, or from whoever installed it. Your known_hosts file is changed only if the machine that answers has that key.'
+  static override examples = ['<%= config.bin %> node trust a2']
+  static override args = { node: textArgument({ description: 'name or address of the node', required: true }) }
+  static override flags = {
+    fingerprint: Flags.string({ description: 'of the new key (default: ask for it)', helpValue: 'SHA256:…' }),
+  }
+
+  async run() {
+    const { args, flags } = await this.parse(NodeTrust)
+    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { trustNode } = await import('../../src/nodes/trust-node.ts')
+    const result = await withWorld(flags, world => trustNode(world, args.node, flags.fingerprint))
+    const { node, saved } = result
+    this.answer(
+      saved
+        ? `The new key of ${node} is in ${saved.file}.\nLook again:  dcosctl status`
+        : `The key of ${node} has not changed.`,
+    )
+    return result
+  }
+}

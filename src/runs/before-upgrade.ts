@@ -1,0 +1,88 @@
+// "May we upgrade tonight?" Asks once what an upgrade asks before it begins. Changes nothing.
+import { because, DcosctlError, Failed, remedyOf } from '../base/errors.ts'
+import type { Report } from '../cli/base-command.ts'
+import { lockHeld, sayLock } from '../lock/held.ts'
+import { readLockAtOnce } from '../lock/session.ts'
+import type { Check } from '../plan/checks.ts'
+import type { DcosPlan } from '../plan/dcos-plan.ts'
+import type { Verdict } from '../plan/types.ts'
+import { points } from '../plan/wrap.ts'
+import { newestBackup } from '../survey/newest-backup.ts'
+import { planUpgrade } from '../upgrade/plan.ts'
+import type { World } from '../world/world.ts'
+import { checkers } from './checks.ts'
+
+export interface Obstacle {
+  readonly id: string
+  readonly says: string
+  readonly remedy: string | null
+}
+
+/** Milliseconds. Every node downloads the script. */
+const within = 10 * 60_000
+
+type Question = readonly [id: string, title: string, answer: Promise<Omit<Verdict, 'wanted'>>]
+
+/** The gates of the first stage, the lock and the store. Whether the store takes a write, only a write could tell. */
+export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonly Obstacle[]> {
+  const signal = AbortSignal.timeout(within)
+  const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => checkers[check.ask](check, world, signal)
+  const gates = (plan.stages[0]?.parts ?? []).filter(part => part.kind === 'gate')
+  const questions: readonly Question[] = [
+    ...gates.map(({ check, title }): Question => [check.ask, title, ask(check)]),
+    [
+      'lock',
+      'No other run holds the lock',
+      lockHeld(world, readLockAtOnce).then(held => ({ well: !held, saw: held ? sayLock(held) : '' })),
+    ],
+    ['store', 'The store can be read', newestBackup(world).then(() => ({ well: true, saw: '' }))],
+  ]
+  const found = questions.map(async ([id, title, answer]) => {
+    const { well, saw, remedy } = await answer.catch(error => ({
+      well: false,
+      saw: because(error),
+      remedy: remedyOf(error),
+    }))
+    // Advice about an override is for a run.
+    return well
+      ? []
+      : [{ id, says: `"${title}" fails: ${saw}`, remedy: remedy?.includes('GATE') ? null : (remedy ?? null) }]
+  })
+  return (await Promise.all(found)).flat()
+}
+
+export const sayReadiness = (obstacles: readonly Obstacle[]): string =>
+  obstacles.length === 0
+    ? 'Yes, the upgrade can start: its first checks pass now.'
+    : ["No, the upgrade can't start now:", ...points(obstacles.map(({ says }) => says))].join('\n')
+
+interface Readiness {
+  readonly ready: boolean
+  readonly obstacles: readonly Obstacle[]
+  /** What the upgrade will want after `--accept`. */
+  readonly toAccept: readonly string[]
+}
+
+/** An upgrade that can't even be planned is a no. */
+export async function checkBeforeUpgrade(world: World, scriptUrl: string | undefined): Promise<Report<Readiness>> {
+  const flags = { scriptUrl, accept: ['undocumented-path', 'single-master-outage'], reason: 'only asked' }
+  const { obstacles, toAccept } = await planUpgrade(world, flags, 'nobody').then(
+    async plan => ({ obstacles: await obstaclesTo(plan, world), toAccept: plan.accepted.map(({ what }) => what) }),
+    (error: unknown) => {
+      if (![DcosctlError, Failed, AggregateError].some(kind => error instanceof kind)) throw error
+      return { obstacles: [{ id: 'plan', says: because(error), remedy: remedyOf(error) ?? null }], toAccept: [] }
+    },
+  )
+  const ready = obstacles.length === 0
+  const next = ['find the cause:  dcosctl status', ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? []))]
+  const what = `${world.file.cluster.name} is not ready for an upgrade.`
+  return {
+    text: [sayReadiness(obstacles), ...toAccept.map(risk => `You will have to accept a risk:  --accept ${risk}`)].join(
+      '\n',
+    ),
+    json: { ready, obstacles, toAccept },
+    ending: ready
+      ? undefined
+      : new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed: checks only read.', next }),
+  }
+}
