@@ -15,24 +15,8 @@ export default class BackupList extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupList)
-    const { loadConfig, openStore, signingFor } = await import('../../src/world/open-store.ts')
-    const { backupTable } = await import('../../src/backup/report.ts')
-    const { listBackups } = await import('../../src/store/backups.ts')
-    const { whoSignedEach } = await import('../../src/store/signed.ts')
-    const { verifiedOf } = await import('../../src/verify/verify-all.ts')
-    const { versionsOfMasters } = await import('../../src/backup/versions-of-masters.ts')
-    const { everyRestorable } = await import('../../src/backup/restorable.ts')
-    const file = await loadConfig(flags)
-    const store = await openStore(file)
-    const { cluster } = file
-    const [backups, running] = await Promise.all([listBackups(store, cluster), versionsOfMasters(file)])
-    const { written: _, ...shown } = backups
-    const trusted = await signingFor(file, process.env).trusted()
-    const verified = await verifiedOf(store, cluster, backups.whole, trusted)
-    const signed = await whoSignedEach(store, cluster.name, backups.whole, trusted)
-    this.answer(backupTable(backups, verified, signed, running, new Date()))
-    const signatures = [...signed].map(([backup, by]) => ({ backup, ...by }))
-    const restorable = backups.whole.map(one => ({ backup: one.backup, restores: everyRestorable(one, running) }))
-    return { store: store.where, ...shown, verified: [...verified.values()], signatures, restorable }
+    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { backupList } = await import('../../src/backup/list.ts')
+    return this.report(await withWorld(flags, backupList))
   }
 }

@@ -11,7 +11,7 @@ export const chosenName = async (store: Store, cluster: Cluster, named: string |
 async function newestName(store: Store, cluster: Cluster): Promise<string> {
   for await (const seen of newestFirst(store, cluster)) {
     if (seen.is === 'whole') return seen.manifest.backup
-    if (seen.is === 'damaged') return seen.backup
+    if (seen.is === 'damaged' || seen.is === 'archived') return seen.backup
   }
   throw noBackup(store, cluster)
 }

@@ -6,8 +6,8 @@ import { ageOf } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized } from '../output/one-line.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
-import type { Backups } from '../store/backups.ts'
 import type { Content } from '../store/content.ts'
+import type { ExaminedBackup, ExaminedBackups } from '../store/evidence.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { type Signed, saySigned } from '../store/signed.ts'
 import type { SeenRecord } from '../store/verified.ts'
@@ -30,32 +30,29 @@ function latestVerification(verified: SeenRecord | undefined): string | undefine
 
 const bytesOf = ({ objects }: Manifest): number => objects.reduce((sum, { bytes }) => sum + bytes, 0)
 
-/**
- * `verified` and `signed` are keyed by backup name. `running`: the masters' DC/OS versions, empty
- * if none answers.
- */
+/** `running`: the masters' DC/OS versions, empty if none answers. */
 export function backupTable(
-  { whole, damaged, foreign, leftovers }: Backups,
-  verified: ReadonlyMap<string, SeenRecord>,
-  signed: ReadonlyMap<string, Signed>,
+  { whole, examined, archived, damaged, foreign, leftovers }: ExaminedBackups,
   running: readonly string[],
   now: Date,
 ): string {
-  const rows = whole.map(manifest => [
+  const rows = examined.map(({ manifest, verified, hasArchivedObjects }) => [
     manifest.backup,
     ageOf(manifest.finished, now, 1),
     sayBytes(bytesOf(manifest)),
     restoresCell(manifest, running),
     [
-      latestVerification(verified.get(manifest.backup)) ?? levelOf(manifest),
+      latestVerification(verified) ?? levelOf(manifest),
       manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
+      ...(hasArchivedObjects ? ['archived'] : []),
     ].join(', '),
   ])
   const lines =
     rows.length > 0
       ? [table(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)]
-      : ['There are no backups.']
-  lines.push(...limitLines(whole, running), ...signerLines(signed))
+      : [archived.length > 0 ? 'No backup can be read.' : 'There are no backups.']
+  lines.push(...limitLines(whole, running), ...signerLines(examined))
+  for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
   for (const { backup, why } of damaged) lines.push(`Damaged: ${backup}: ${why}`)
   for (const { backup, clusterId } of foreign) lines.push(`From another cluster: ${backup} (${clusterId})`)
   for (const { backup, lastWrite, bytes } of leftovers) {
@@ -87,12 +84,12 @@ const limitLines = (backups: readonly Manifest[], running: readonly string[]): r
 ]
 
 /** One line for each signer; untrusted ones come with the names of their backups. */
-function signerLines(signed: ReadonlyMap<string, Signed>): readonly string[] {
-  const bySaying = Map.groupBy(signed, ([, by]) => saySigned(by))
+function signerLines(examined: readonly ExaminedBackup[]): readonly string[] {
+  const bySaying = Map.groupBy(examined, ({ signed }) => saySigned(signed))
   return [...bySaying].map(([says, backups]) => {
-    const isTrusted = backups.every(([, { by }]) => by === 'trusted')
-    const which = isTrusted ? String(backups.length) : backups.map(([backup]) => backup).join(', ')
-    const isUnsigned = backups.some(([, { by }]) => by === 'nobody')
+    const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
+    const which = isTrusted ? String(backups.length) : backups.map(({ backup }) => backup).join(', ')
+    const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
     return `${capitalized(says)}: ${which}${isUnsigned ? "\n  if they are yours, sign them:  dcosctl backup sign --all --reason '…'" : ''}`
   })
 }

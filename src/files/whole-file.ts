@@ -1,7 +1,9 @@
 // Writes a file completely or not at all.
+
 import { randomBytes } from 'node:crypto'
-import { open, rename, rm } from 'node:fs/promises'
+import { type FileHandle, open, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
+import { hasCode } from '../base/errors.ts'
 
 /** The temporary name begins with a dot and has none of the endings by which cron, systemd or a node exporter would read it. */
 export async function writeWhole(path: string, content: string | Uint8Array, mode: number): Promise<void> {
@@ -28,8 +30,14 @@ export async function writeWhole(path: string, content: string | Uint8Array, mod
 export async function syncFolder(folder: string): Promise<void> {
   const handle = await open(folder, 'r')
   try {
-    await handle.sync()
+    await syncOpenFolder(handle)
   } finally {
     await handle.close()
   }
 }
+
+/** SMB shares can't before Linux 4.17, and need not: their folders change synchronously (commit 6e70c267e68d). */
+export const syncOpenFolder = (folder: FileHandle): Promise<void> =>
+  folder.sync().catch((error: unknown) => {
+    if (!hasCode(error, 'EINVAL', 'ENOTSUP')) throw error
+  })

@@ -1,6 +1,10 @@
 // Sends one notification by HTTP. Errors never contain the URL, which may be secret.
+
+import { request as httpRequest } from 'node:http'
+import { request as httpsRequest } from 'node:https'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Secret } from '../base/secret.ts'
+import { agentFor, basicLogin, NoWayOut, type Outbound, usualOutbound } from '../http/outbound.ts'
 
 export interface HttpNotification {
   readonly url: Secret
@@ -18,55 +22,53 @@ export interface Retries {
 export const usualRetries: Retries = { within: 10_000, pauses: [1_000, 3_000] }
 
 /** Why it was not delivered; undefined if it was. Never rejects. */
-export async function sendHttp(request: HttpNotification, { within, pauses }: Retries): Promise<string | undefined> {
-  const prepared = prepare(request)
-  if (typeof prepared === 'string') return prepared
+export async function sendHttp(
+  notification: HttpNotification,
+  { within, pauses }: Retries,
+  outbound: Outbound = usualOutbound,
+): Promise<string | undefined> {
+  const url = URL.parse(notification.url.reveal())
+  if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
   for (const before of [...pauses, undefined]) {
-    const { trouble, again } = await attempt(prepared, within)
+    const { trouble, again } = await statusOf(url, notification, within, outbound).then(verdictOn, error => ({
+      trouble: sayFailure(error, within),
+      again: true,
+    }))
     if (trouble === undefined || !again || before === undefined) return trouble
     await pause(before)
   }
   return undefined
 }
 
-interface Prepared {
-  readonly url: string
-  readonly init: RequestInit
-}
-
-function prepare({ url: secret, method, json }: HttpNotification): Prepared | string {
-  const url = URL.parse(secret.reveal())
-  if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
-  const headers: Record<string, string> = { 'user-agent': 'dcosctl' }
-  // fetch refuses a URL with credentials, and would print them in its error.
-  if (url.username !== '' || url.password !== '') {
-    const pair = `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`
-    headers.authorization = `Basic ${Buffer.from(pair).toString('base64')}`
-    url.username = url.password = ''
+function statusOf(url: URL, { method, json }: HttpNotification, within: number, outbound: Outbound): Promise<number> {
+  const authorization = basicLogin(url)
+  const headers = {
+    'user-agent': 'dcosctl',
+    accept: '*/*',
+    ...(authorization && { authorization }),
+    ...(json && { 'content-type': 'application/json' }),
   }
-  if (json) headers['content-type'] = 'application/json'
-  // fetch turns a redirected POST into a GET, which would lose the message.
-  const init = { method, headers, redirect: 'manual' as const, ...(json ? { body: JSON.stringify(json) } : {}) }
-  return { url: url.href, init }
+  const options = { method, headers, agent: agentFor(url.protocol, outbound), signal: AbortSignal.timeout(within) }
+  const request = url.protocol === 'https:' ? httpsRequest : httpRequest
+  return new Promise((resolve, reject) => {
+    request(url.origin + url.pathname + url.search, options)
+      .on('error', reject)
+      .on('response', answer => resolve(answer.destroy().statusCode ?? 0))
+      .end(json && JSON.stringify(json))
+  })
 }
 
-async function attempt({ url, init }: Prepared, within: number): Promise<{ trouble?: string; again: boolean }> {
-  try {
-    const answer = await fetch(url, { ...init, signal: AbortSignal.timeout(within) })
-    await answer.body?.cancel()
-    if (answer.ok) return { again: false }
-    const trouble = `it answered ${answer.status}${answer.status < 400 ? ', a redirection, which is not followed' : ''}`
-    return { trouble, again: answer.status === 429 || answer.status >= 500 }
-  } catch (error) {
-    return { trouble: sayFailure(error, within), again: true }
-  }
+/** A redirection may lead to a login page, which would answer 200. */
+function verdictOn(status: number): { readonly trouble?: string; readonly again: boolean } {
+  if (status >= 200 && status < 300) return { again: false }
+  const trouble = `it answered ${status}${status < 400 ? ', a redirection, which is not followed' : ''}`
+  return { trouble, again: status === 429 || status >= 500 }
 }
 
-/** Only error codes: messages of fetch contain the URL. */
+/** Only error codes: Node's messages contain parts of the URL. */
 function sayFailure(error: unknown, within: number): string {
+  if (error instanceof NoWayOut) return error.message
   if (!(error instanceof Error)) return 'it could not be reached'
-  if (error.name === 'TimeoutError') return `no answer within ${within / 1000} s`
-  const { cause } = error
-  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : error.name
-  return `it could not be reached (${code})`
+  if (error.name === 'AbortError') return `no answer within ${within / 1000} s`
+  return `it could not be reached (${'code' in error ? error.code : error.name})`
 }

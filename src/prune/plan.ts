@@ -7,8 +7,8 @@ import { ageOf, parseDuration } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { notes } from '../plan/words.ts'
-import { backupFolder, keptByStore } from '../store/backup-folder.ts'
-import type { Backups } from '../store/backups.ts'
+import { backupFolder, sayKept } from '../store/backup-folder.ts'
+import { type Backups, requestsAtOnce } from '../store/backups.ts'
 import { manifestName, takenAt } from '../store/manifest.ts'
 import type { Store } from '../store/store.ts'
 import type { World } from '../world/world.ts'
@@ -37,7 +37,7 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
   const found = await prunable(store, cluster, { keep, zone }, await world.signing.trusted(), now)
   const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
   const age = (written: Date) => ageOf(written, now, 1)
-  const decisions = await respectObjectLocks(world, store, found.decisions)
+  const { decisions, areLocksHidden } = await respectObjectLocks(world, store, found.decisions)
   const old = found.backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
   const uploads = (await strayUploads(store, cluster, found.backups)).filter(({ since }) => isOld(since))
   const stays = await store.staysAfterRemoval()
@@ -60,32 +60,41 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
           ({ backup, lastWrite }) =>
             `${backup} is incomplete: interrupted or still being written. Last write ${age(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
         ),
-      ...(stays === undefined ? [] : [stays.says]),
+      ...notes(stays?.says ?? false, areLocksHidden && hiddenLocks),
     ],
   })
   return { plan, decisions }
 }
+
+const hiddenLocks =
+  'Whether backups are locked is unknown: allow s3:GetObjectRetention, or set objectLock in the cluster file. A locked backup that is deleted stays as an old version'
 
 /** Object locks are known before, by asking for the manifest. */
 async function respectObjectLocks(
   { file }: World,
   store: Store,
   decisions: readonly RetentionDecision[],
-): Promise<readonly RetentionDecision[]> {
-  return mapParallel(decisions, 8, async decision => {
-    if (decision.isKept) return decision
-    const kept = await keptByStore(store, [backupFolder(file.cluster, decision.backup) + manifestName])
-    return kept === undefined ? decision : { ...decision, isKept: true, because: kept }
-  })
+): Promise<{ readonly decisions: readonly RetentionDecision[]; readonly areLocksHidden: boolean }> {
+  const locks = await mapParallel(decisions, requestsAtOnce, async ({ isKept, backup }) =>
+    isKept ? undefined : store.keptUntil(backupFolder(file.cluster, backup) + manifestName),
+  )
+  return {
+    decisions: decisions.map((decision, index) => {
+      const because = sayKept([locks[index]])
+      return because === undefined ? decision : { ...decision, isKept: true, because }
+    }),
+    areLocksHidden: locks.includes('unknown'),
+  }
 }
 
 function notesOnKept({ backups, notCounted }: Prunable): readonly string[] {
-  const { damaged, foreign }: Backups = backups
+  const { damaged, foreign, archived }: Backups = backups
   return notes(
     ...notCounted.map(({ backup, why }) => `${backup} is kept, and the rules ignore it: ${why}`),
     notCounted.length > 0 &&
       `If one of them is yours, sign it:  dcosctl backup sign NAME --reason '…'  (all that have no signature: --all)  Otherwise delete it:  dcosctl backup remove NAME --reason '…'`,
     ...damaged.map(({ backup, why }) => `${backup} is kept: its manifest is damaged: ${why}`),
+    ...archived.map(({ backup }) => `${backup} is kept: it is archived`),
     ...foreign.map(({ backup, clusterId }) => `${backup} is kept: it belongs to cluster ${clusterId}`),
   )
 }

@@ -1,12 +1,12 @@
 // Finds out what a prune may remove.
-import { mapParallel } from '../base/parallel.ts'
+
 import type { RetentionRules } from '../plan/actions.ts'
-import { type Backups, type Cluster, type KnownManifests, listBackups } from '../store/backups.ts'
+import type { Backups, Cluster } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'
+import { examineBackups, type KnownBackups } from '../store/evidence.ts'
 import { whyUnreliable } from '../store/reliable.ts'
-import { type Signed, type Signer, whoSigned } from '../store/signed.ts'
+import type { Signer } from '../store/signed.ts'
 import type { Store } from '../store/store.ts'
-import { readVerified, type SeenRecord } from '../store/verified.ts'
 import { applyRetention, type RetentionDecision } from './retention.ts'
 
 export interface Prunable {
@@ -17,16 +17,6 @@ export interface Prunable {
   readonly notCounted: readonly { readonly backup: string; readonly why: string }[]
 }
 
-/** Manifests never change, and neither do good signatures: remember them while a command runs. */
-export interface KnownBackups {
-  readonly manifests: KnownManifests
-  readonly signed: Map<string, Signed>
-}
-
-export const nothingKnown = (): KnownBackups => ({ manifests: new Map(), signed: new Map() })
-
-const atOnce = 8
-
 /** @throws StoreError */
 export async function prunable(
   store: Store,
@@ -34,38 +24,13 @@ export async function prunable(
   rules: RetentionRules,
   trusted: readonly Signer[],
   now: Date,
-  known: KnownBackups = nothingKnown(),
+  known?: KnownBackups,
 ): Promise<Prunable> {
-  const backups = await listBackups(store, cluster, known.manifests)
-  const records = await recordsOf(store, cluster, backups, trusted)
-  const judged = await mapParallel(backups.whole, atOnce, async manifest => {
-    const { backup, levels } = manifest
-    const signed = known.signed.get(backup) ?? (await whoSigned(store, cluster.name, manifest, trusted))
-    if (signed.by === 'trusted') known.signed.set(backup, signed)
-    const written = backups.written.get(backup) ?? now
-    const evidence = { backup, signed, written, isReadBack: levels.stored, verified: records.get(backup) }
-    return { backup, why: whyUnreliable(evidence, now)?.why }
-  })
+  const backups = await examineBackups(store, cluster, trusted, known)
+  const judged = backups.examined.map(one => ({ backup: one.backup, why: whyUnreliable(one, now)?.why }))
   const counted = judged.flatMap(({ backup, why }) => (why === undefined ? backup : []))
   const notCounted = judged.flatMap(({ backup, why }) => (why === undefined ? [] : { backup, why }))
   return { backups, decisions: applyRetention(counted, rules), notCounted }
-}
-
-async function recordsOf(
-  store: Store,
-  cluster: Cluster,
-  { whole }: Backups,
-  trusted: readonly Signer[],
-): Promise<ReadonlyMap<string, SeenRecord>> {
-  const backups = new Set(whole.map(({ backup }) => backup))
-  const prefix = `${cluster.name}/verified/`
-  const names = (await gathered(store.list(prefix))).map(({ key }) => key.slice(prefix.length).replace(/\.json$/, ''))
-  const read = await mapParallel(
-    names.filter(name => backups.has(name)),
-    atOnce,
-    name => readVerified(store, cluster, name, trusted),
-  )
-  return new Map(read.flatMap(record => (record === undefined ? [] : [[record.backup, record] as const])))
 }
 
 /** Unfinished uploads outside of incomplete backups: retried parts, or verification records. */

@@ -4,10 +4,11 @@ import { Failed } from '../base/errors.ts'
 import { backupFolder, deleteBackup, keptByStore, manifestFileDigest } from '../store/backup-folder.ts'
 import { readManifest } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'
+import { type KnownBackups, nothingKnown } from '../store/evidence.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore, replacedBackup } from '../world/planned-store.ts'
 import type { World } from '../world/world.ts'
-import { type KnownBackups, nothingKnown, prunable } from './prunable.ts'
+import { prunable } from './prunable.ts'
 import { removeUnlessKept } from './remove-unless-kept.ts'
 
 async function seeFolder({ backup, store: meant }: { readonly backup: string; readonly store: string }, world: World) {

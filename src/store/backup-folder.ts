@@ -1,13 +1,10 @@
 // Removes the folder of a backup, and says how long the store keeps it.
 import { ifThere } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
-import type { Cluster } from './backups.ts'
+import { type Cluster, recordKey, requestsAtOnce } from './backups.ts'
 import { gathered, measure } from './bytes.ts'
 import { manifestName } from './manifest.ts'
-import { isNotFound, type Store, StoreError } from './store.ts'
-import { recordKey } from './verified.ts'
-
-const atOnce = 8
+import { isNotFound, type KeptUntil, type Store, StoreError } from './store.ts'
 
 export const backupFolder = (cluster: Cluster, backup: string): string => `${cluster.name}/${backup}/`
 
@@ -49,7 +46,11 @@ export async function refuseFinished(store: Store, folder: string): Promise<void
 
 /** The latest date until which the store protects any of these; undefined if it protects none. */
 export async function keptByStore(store: Store, keys: readonly string[]): Promise<string | undefined> {
-  const all = (await mapParallel(keys, atOnce, key => store.keptUntil(key))).filter(kept => kept !== undefined)
+  return sayKept(await mapParallel(keys, requestsAtOnce, key => store.keptUntil(key)))
+}
+
+/** Locks that we may not see keep nothing: in such a bucket, deleting only hides a version. */
+export function sayKept(all: readonly KeptUntil[]): string | undefined {
   if (all.includes('held')) return 'kept by a legal hold'
   const dates = all.flatMap(kept => (kept instanceof Date ? kept.getTime() : []))
   return dates.length === 0 ? undefined : `kept until ${new Date(Math.max(...dates)).toISOString()} by Object Lock`

@@ -2,8 +2,16 @@
 
 import { mapParallel } from '../base/parallel.ts'
 import { collected } from './bytes.ts'
-import { isBackupId, largestManifest, type Manifest, ManifestError, manifestName, parseManifest } from './manifest.ts'
-import { isNotFound, type Store } from './store.ts'
+import {
+  isBackupId,
+  largestManifest,
+  type Manifest,
+  ManifestError,
+  manifestName,
+  parseManifest,
+  signatureName,
+} from './manifest.ts'
+import { isArchived, isNotFound, type Listed, type Store } from './store.ts'
 
 /** Bytes of manifests in memory at once: nearly 10,000 real ones. Others may add huge ones. */
 const mostInList = 128 * largestManifest
@@ -33,8 +41,8 @@ interface Leftover {
 export interface Backups {
   /** Oldest first. */
   readonly whole: readonly Manifest[]
-  /** When the store received each manifest, by its own clock. */
-  readonly written: ReadonlyMap<string, Date>
+  /** Moved to Glacier: nothing is known about them until they are retrieved. */
+  readonly archived: readonly { readonly backup: string }[]
   /** Backups whose manifest can't be read. */
   readonly damaged: readonly Damaged[]
   /** Backups of another cluster with the same name. Never touched. */
@@ -45,26 +53,36 @@ export interface Backups {
 
 type Read =
   | { readonly is: 'whole'; readonly manifest: Manifest; readonly written: Date }
+  | { readonly is: 'archived'; readonly backup: string }
   | ({ readonly is: 'damaged' } & Damaged)
   | ({ readonly is: 'foreign' } & Foreign)
 
 /** Manifests that were read before. They never change. */
 export type KnownManifests = Map<string, Manifest>
 
-const readAtOnce = 8
+/** For small objects, where only the round trip counts. */
+export const requestsAtOnce = 32
 
-/** Reads every manifest that is not in `known` yet. @throws StoreError */
-export async function listBackups(store: Store, cluster: Cluster, known: KnownManifests = new Map()): Promise<Backups> {
+/**
+ * Reads every manifest that is not in `known` yet. @throws StoreError
+ * @param readMore is called for each whole backup of this cluster, in the same pass
+ */
+export async function listBackups(
+  store: Store,
+  cluster: Cluster,
+  known: KnownManifests = new Map(),
+  readMore?: ReadMore,
+): Promise<Backups> {
   const folders = await foldersOf(store, cluster.name)
   const finished = folders.flatMap(({ written, ...folder }) => (written === undefined ? [] : { ...folder, written }))
   const fit = smallestFirst(finished)
-  const read = await mapParallel(finished, readAtOnce, async (folder): Promise<Read> => {
-    if (fit.has(folder.backup)) return readOne(store, cluster, folder, known)
+  const read = await mapParallel(finished, requestsAtOnce, async (folder): Promise<Read> => {
+    if (fit.has(folder.backup)) return readOne(store, cluster, folder, known, readMore)
     return { is: 'damaged', backup: folder.backup, why: 'its manifest is too large to be read beside the others' }
   })
   return {
     whole: read.flatMap(one => (one.is === 'whole' ? one.manifest : [])),
-    written: new Map(finished.map(({ backup, written }) => [backup, written])),
+    archived: read.flatMap(one => (one.is === 'archived' ? { backup: one.backup } : [])),
     damaged: read.flatMap(one => (one.is === 'damaged' ? { backup: one.backup, why: one.why } : [])),
     foreign: read.flatMap(one => (one.is === 'foreign' ? { backup: one.backup, clusterId: one.clusterId } : [])),
     leftovers: folders.flatMap(({ written, backup, lastWrite, bytes }) =>
@@ -87,55 +105,79 @@ function smallestFirst(folders: readonly Pick<Folder, 'backup' | 'manifestBytes'
 
 /** Newest first. Reads each manifest only when you get to it. @throws StoreError */
 export async function* newestFirst(store: Store, cluster: Cluster): AsyncGenerator<Read> {
-  for (const { backup, written } of (await foldersOf(store, cluster.name)).toReversed()) {
-    if (written !== undefined) yield await readOne(store, cluster, { backup, written }, new Map())
+  for (const { written, ...folder } of (await foldersOf(store, cluster.name)).toReversed()) {
+    if (written !== undefined) yield await readOne(store, cluster, { ...folder, written }, new Map())
   }
 }
+
+type FinishedFolder = Folder & { readonly written: Date }
+type ReadMore = (manifest: Manifest, folder: FinishedFolder) => Promise<void>
 
 async function readOne(
   store: Store,
   cluster: Cluster,
-  { backup, written }: { readonly backup: string; readonly written: Date },
+  folder: FinishedFolder,
   known: KnownManifests,
+  readMore?: ReadMore,
 ): Promise<Read> {
-  const before = known.get(backup)
-  const seen = before === undefined ? await readManifest(store, cluster.name, backup) : { manifest: before }
-  if (!('manifest' in seen)) return { is: 'damaged', backup, why: seen.problem }
-  const { manifest } = seen
-  known.set(backup, manifest)
-  return manifest.cluster.id === cluster.id
-    ? { is: 'whole', manifest, written }
-    : { is: 'foreign', backup, clusterId: manifest.cluster.id }
+  const { backup, written } = folder
+  try {
+    const before = known.get(backup)
+    const result = before === undefined ? await readManifest(store, cluster.name, backup) : { manifest: before }
+    if (!('manifest' in result)) return { is: 'damaged', backup, why: result.problem }
+    const { manifest } = result
+    known.set(backup, manifest)
+    if (manifest.cluster.id !== cluster.id) return { is: 'foreign', backup, clusterId: manifest.cluster.id }
+    await readMore?.(manifest, folder)
+    return { is: 'whole', manifest, written }
+  } catch (error) {
+    if (isArchived(error)) return { is: 'archived', backup }
+    throw error
+  }
 }
 
+/** What the listing alone says of a backup. */
 interface Folder {
   readonly backup: string
-  /** When its manifest was written; undefined if it has none. */
+  /** When the store received its manifest, by its own clock; undefined if it has none. */
   readonly written: Date | undefined
   readonly manifestBytes: number
   readonly lastWrite: Date
   readonly bytes: number
+  readonly hasSignature: boolean
+  readonly hasRecord: boolean
+  readonly hasArchivedObjects: boolean
 }
+
+/** Where `verify` records what it found. */
+export const recordKey = (cluster: string, backup: string): string => `${cluster}/verified/${backup}.json`
 
 /** Oldest first. */
 async function foldersOf(store: Store, cluster: string): Promise<readonly Folder[]> {
-  const folders = new Map<string, Folder>()
-  const add = (key: string, modified: Date, size: number) => {
+  const folders = new Map<string, Omit<Folder, 'hasRecord'>>()
+  const records = new Set<string>()
+  const add = ({ key, modified, bytes, isInArchive }: Listed) => {
     const [, backup = '', ...rest] = key.split('/')
-    if (!isBackupId(backup) || rest.length === 0) return
-    const { written, manifestBytes = 0, lastWrite = modified, bytes = 0 } = folders.get(backup) ?? {}
-    const isManifest = size > 0 && rest.join('/') === manifestName
+    const name = rest.join('/')
+    const before = folders.get(backup)
+    if (key === recordKey(cluster, name.replace(/\.json$/, ''))) records.add(key)
+    if (name === '' || !(before || isBackupId(backup))) return
+    const isManifest = bytes > 0 && name === manifestName
     folders.set(backup, {
       backup,
-      written: isManifest ? modified : written,
-      manifestBytes: isManifest ? size : manifestBytes,
-      lastWrite: modified > lastWrite ? modified : lastWrite,
-      bytes: bytes + size,
+      written: isManifest ? modified : before?.written,
+      manifestBytes: isManifest ? bytes : (before?.manifestBytes ?? 0),
+      lastWrite: before && before.lastWrite > modified ? before.lastWrite : modified,
+      bytes: bytes + (before?.bytes ?? 0),
+      hasSignature: before?.hasSignature || name === signatureName,
+      hasArchivedObjects: before?.hasArchivedObjects || isInArchive === true,
     })
   }
-  for await (const { key, modified, bytes } of store.list(`${cluster}/`)) add(key, modified, bytes)
-  for await (const { key, since } of store.unfinished(`${cluster}/`)) add(key, since, 0)
-  return [...folders.values()].sort((a, b) => (a.backup < b.backup ? -1 : 1))
+  for await (const listed of store.list(`${cluster}/`)) add(listed)
+  for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modified: since, bytes: 0 })
+  return [...folders.values()]
+    .map(folder => ({ ...folder, hasRecord: records.has(recordKey(cluster, folder.backup)) }))
+    .sort((a, b) => (a.backup < b.backup ? -1 : 1))
 }
 
 export type SeenManifest = { readonly manifest: Manifest } | { readonly problem: string; readonly missing: boolean }

@@ -4,7 +4,7 @@ import { constants } from 'node:fs'
 import { type FileHandle, link, lstat, mkdir, open, rename, rm, rmdir, stat, unlink } from 'node:fs/promises'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { hasCode } from '../base/errors.ts'
-import { syncFolder } from '../files/whole-file.ts'
+import { syncFolder, syncOpenFolder } from '../files/whole-file.ts'
 import { collected, measured, once } from './bytes.ts'
 import { directoryError } from './directory-errors.ts'
 import { walk } from './directory-walk.ts'
@@ -213,7 +213,7 @@ async function unlinkBelow(root: string, path: string): Promise<void> {
       folder = next
     }
     await unlink(`/proc/self/fd/${folder.fd}/${basename(path)}`)
-    await folder.sync()
+    await syncOpenFolder(folder)
   } finally {
     await folder.close()
   }

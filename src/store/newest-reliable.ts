@@ -27,6 +27,7 @@ export async function newestReliable(
   for await (const seen of newestFirst(store, cluster)) {
     if (seen.is === 'damaged')
       passedOver.push({ backup: seen.backup, brief: 'damaged', why: `damaged: ${seen.why}`, isDamaged: true })
+    if (seen.is === 'archived') passedOver.push({ backup: seen.backup, brief: 'archived', why: 'it is archived' })
     if (seen.is === 'whole') {
       const { manifest, written } = seen
       const { backup, levels } = manifest

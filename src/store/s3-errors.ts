@@ -1,10 +1,13 @@
 // Explains errors of S3 servers and of the network.
+import { NoWayOut } from '../http/outbound.ts'
 import { StoreError } from './store.ts'
 
 export interface S3Place {
   readonly where: string
   readonly bucket: string
   readonly endpoint: string | undefined
+  readonly storageClass?: string | undefined
+  readonly profile?: string | undefined
   /** For messages; undefined if no credentials were found. */
   readonly accessKeyId: string | undefined
 }
@@ -13,7 +16,7 @@ export interface S3Place {
 export function s3Error(place: S3Place, what: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
   const { name, status, message } = facts(error)
-  const { trouble, why, remedy } = explain(place, name, status)
+  const { trouble, why, remedy } = explainWay(place, error) ?? explainClass(place, name) ?? explain(place, name, status)
   const said = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
   return new StoreError(trouble, place.where, `${what}: ${said}`, {
     ...(message === '' ? {} : { cause: error }), // one without words of its own has nothing to add
@@ -27,6 +30,14 @@ export function facts(error: unknown): { name: string; status: number | undefine
   const code = 'code' in error && typeof error.code === 'string' ? error.code : undefined
   const message = error.message === 'UnknownError' ? '' : error.message
   return { name: code ?? error.name, status: statusOf(error), message }
+}
+
+export const isDenied = (error: unknown): boolean => facts(error).status === 403
+
+/** Google sends this name with 400. */
+export function isNotImplemented(error: unknown): boolean {
+  const { name, status } = facts(error)
+  return name === 'NotImplemented' || status === 501 || status === 405
 }
 
 function statusOf(error: object): number | undefined {
@@ -63,17 +74,51 @@ const untrusted = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ])
 
-const otherCredentials = 'correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the profile in ~/.aws'
+function explainClass({ storageClass }: S3Place, name: string): Explained | undefined {
+  if (name === 'InvalidObjectState') {
+    const remedy = 'retrieve every object of the backup first, which takes hours:  aws s3api restore-object'
+    return { trouble: 'archived', why: 'it is archived', remedy }
+  }
+  // Ceph says only InvalidArgument.
+  if (storageClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(name)) return undefined
+  const remedy = `if the server has no class ${storageClass}, correct storageClass in the cluster file`
+  return { trouble: 'unsupported', remedy }
+}
 
-function explain({ bucket, endpoint, accessKeyId }: S3Place, name: string, status: number | undefined): Explained {
+/** Where the proxy or the bucket's own host name is at fault, advice about the endpoint would mislead. */
+function explainWay({ bucket, endpoint }: S3Place, error: unknown): Explained | undefined {
+  if (error instanceof NoWayOut)
+    return {
+      trouble: 'unreachable',
+      why: 'no way leads there',
+      remedy: 'correct HTTPS_PROXY or HTTP_PROXY, or have the proxy allow this server',
+    }
+  const server = URL.parse(endpoint ?? '')?.hostname
+  const host = `${bucket}.${server}`
+  const { name, message } = facts(error)
+  if (!message.includes(host)) return undefined
+  const remedy = `if ${server} is the right name, write beside the endpoint in the cluster file:  pathStyle: true`
+  if (name === 'ENOTFOUND' || name === 'EAI_AGAIN')
+    return { trouble: 'unreachable', why: `this host can't resolve the name ${host}`, remedy }
+  if (name !== 'ERR_TLS_CERT_ALTNAME_INVALID') return undefined
+  return { trouble: 'unreachable', why: `the server's certificate is not for ${host}`, remedy }
+}
+
+function explain(
+  { bucket, endpoint, profile, accessKeyId }: S3Place,
+  name: string,
+  status: number | undefined,
+): Explained {
   const key = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
+  const ofProfile = profile && `correct the profile ${profile} in ~/.aws`
+  const otherCredentials = ofProfile ?? 'correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the profile in ~/.aws'
   if (name === 'NoSuchBucket') {
     const remedy = `create the bucket or correct store.s3.bucket: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
   if (name === 'CredentialsProviderError') {
-    const remedy = 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'
+    const remedy = ofProfile ?? 'set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile in ~/.aws'
     return { trouble: 'denied', why: 'no credentials were found', remedy }
   }
   if (name === 'InvalidAccessKeyId')
@@ -96,7 +141,7 @@ function explain({ bucket, endpoint, accessKeyId }: S3Place, name: string, statu
     }
   }
   if (status === 401 || status === 403) {
-    const remedy = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}`
+    const remedy = `dcosctl needs s3:GetObject, PutObject, DeleteObject, AbortMultipartUpload, ListBucket, ListBucketMultipartUploads and ListMultipartUploadParts on ${bucket}; with Object Lock also PutObjectRetention, GetObjectRetention and GetObjectLegalHold`
     return { trouble: 'denied', why: `not allowed in bucket ${bucket} ${key}`, remedy }
   }
   if (name === 'QuotaExceeded' || name === 'StorageFull' || status === 507) {

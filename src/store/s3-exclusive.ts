@@ -1,7 +1,7 @@
 // Creates an S3 object only if it does not exist yet.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { S3Client } from '@aws-sdk/client-s3'
-import { facts } from './s3-errors.ts'
+import { facts, isNotImplemented } from './s3-errors.ts'
 import type { Creation, Sdk } from './s3-options.ts'
 
 export interface NewObject {
@@ -31,7 +31,7 @@ export async function createExclusively(
       const { status } = facts(error)
       // 409: another request is writing the object and may still fail.
       if (status === 409 && tries < 10) await pause(100 * tries)
-      else if (status === 501 && condition.IfNoneMatch) condition = {}
+      else if (isNotImplemented(error) && condition.IfNoneMatch) condition = {}
       else if (status !== 412) throw error
       // 412 after a retry: the object may come from our first attempt.
       else return wasRetried(error) && (await isOurs()) ? 'created' : 'exists'
@@ -50,7 +50,7 @@ export async function keepsWritersApart(
     return false
   } catch (error) {
     const { status } = facts(error)
-    if (status === 412 || status === 501) return status === 412
+    if (status === 412 || isNotImplemented(error)) return status === 412
     throw error
   }
 }

@@ -1,9 +1,10 @@
 // The options of an S3 store, and the client that they configure.
+import { createHash, getFips } from 'node:crypto'
 import type { S3Client, StorageClass } from '@aws-sdk/client-s3'
 import type { Secret } from '../base/secret.ts'
+import { agentFor, type Outbound } from '../http/outbound.ts'
 import { retrying, type S3Patience, usualPatience } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'
-import { StoreError } from './store.ts'
 
 export type Sdk = typeof sdk
 
@@ -14,13 +15,15 @@ export interface S3Options {
   readonly region: string
   /** `https://host:port` of a server other than Amazon's. */
   readonly endpoint?: string | undefined
-  /** `https://host/bucket` instead of `https://bucket.host`. */
+  /** `https://host/bucket` instead of `https://bucket.host`. By default, whichever works. */
   readonly pathStyle?: boolean | undefined
   readonly storageClass?: string | undefined
   /** Encryption by the server. By default the bucket decides. */
   readonly serverSide?: { readonly kind: 'AES256' } | { readonly kind: 'aws:kms'; readonly keyId?: string | undefined }
   /** Protects every object for this many days. The bucket needs Object Lock. */
   readonly objectLock?: { readonly mode: 'GOVERNANCE' | 'COMPLIANCE'; readonly days: number } | undefined
+  /** In ~/.aws. It wins over credentials in the environment. */
+  readonly profile?: string | undefined
   /** By default from the environment, ~/.aws, the container or the instance, as the SDK does. */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: Secret } | undefined
   readonly limits?: S3Limits | undefined
@@ -42,10 +45,11 @@ export function whereOf({ bucket, prefix, endpoint }: S3Options): string {
   return `s3://${[bucket, prefix].filter(part => part !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
 
-export function clientFor(sdk: Sdk, options: S3Options): S3Client {
-  const { endpoint, credentials, patience = usualPatience } = options
-  return new sdk.S3Client({
+export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3Client {
+  const { endpoint, credentials, profile, patience = usualPatience } = options
+  const client = new sdk.S3Client({
     region: options.region,
+    ...(profile === undefined ? {} : { profile }),
     ...(options.pathStyle === undefined ? {} : { forcePathStyle: options.pathStyle }),
     // Other servers answer 411 or 501 to the SDK's checksums. We rely on our own SHA-256.
     ...(endpoint === undefined
@@ -61,12 +65,38 @@ export function clientFor(sdk: Sdk, options: S3Options): S3Client {
         }),
     retryStrategy: retrying(patience),
     requestHandler: {
+      httpAgent: agentFor('http:', outbound),
+      httpsAgent: agentFor('https:', outbound),
       connectionTimeout: patience.connectWithin,
       socketTimeout: patience.idleWithin,
       requestTimeout: patience.answerWithin,
       throwOnRequestTimeout: true,
     },
   })
+  if (usesMd5(options)) {
+    client.middlewareStack.add(
+      next => args => {
+        sumWithMd5(args.request)
+        return next(args)
+      },
+      { step: 'build', priority: 'low' },
+    )
+  }
+  return client
+}
+
+/**
+ * Deleting, and writing to a bucket with retention, need a checksum. MD5 is the only one that every
+ * server knows (aws/aws-sdk-js-v3#6920), but hosts in FIPS mode can't compute it.
+ */
+const usesMd5 = ({ endpoint }: S3Options): boolean => endpoint !== undefined && getFips() === 0
+
+function sumWithMd5(request: unknown): void {
+  const { body, headers } = request as { readonly body: unknown; readonly headers: Record<string, string> }
+  if (typeof body !== 'string' && !(body instanceof Uint8Array)) return
+  delete headers['x-amz-checksum-crc32']
+  delete headers['x-amz-sdk-checksum-algorithm']
+  headers['content-md5'] = createHash('md5').update(body).digest('base64')
 }
 
 /** Parameters for creating any object of a backup. */
@@ -79,24 +109,20 @@ export interface Creation {
   readonly ChecksumAlgorithm?: 'CRC32'
 }
 
-/** @throws StoreError `unsupported` for an unknown storage class */
-export function creation(sdk: Sdk, options: S3Options, now: Date): Creation {
-  const { storageClass, serverSide, objectLock } = options
-  const known = Object.values(sdk.StorageClass).find(name => name === storageClass)
-  if (storageClass !== undefined && known === undefined) {
-    const remedy = `one of ${Object.values(sdk.StorageClass).join(', ')}`
-    throw new StoreError('unsupported', whereOf(options), `there is no storage class ${storageClass}`, { remedy })
-  }
+export function creation(options: S3Options, now: Date): Creation {
+  const { storageClass, serverSide, objectLock, endpoint } = options
   return {
-    ...(known === undefined ? {} : { StorageClass: known }),
+    // The SDK's type knows only Amazon's names.
+    ...(storageClass === undefined ? {} : { StorageClass: storageClass as StorageClass }),
     ...(serverSide === undefined ? {} : { ServerSideEncryption: serverSide.kind }),
     ...(serverSide?.kind === 'aws:kms' && serverSide.keyId !== undefined ? { SSEKMSKeyId: serverSide.keyId } : {}),
-    ...(objectLock === undefined ? {} : retention(objectLock, now)),
+    ...(objectLock === undefined
+      ? {}
+      : { ObjectLockMode: objectLock.mode, ObjectLockRetainUntilDate: lockedUntil(objectLock, now) }),
     // Amazon demands a checksum with Object Lock. The SDK sends one, and parts must agree.
-    ...(objectLock !== undefined || options.endpoint === undefined ? { ChecksumAlgorithm: 'CRC32' } : {}),
+    ...(endpoint === undefined || (objectLock && !usesMd5(options)) ? { ChecksumAlgorithm: 'CRC32' } : {}),
   }
 }
 
-function retention({ mode, days }: NonNullable<S3Options['objectLock']>, now: Date) {
-  return { ObjectLockMode: mode, ObjectLockRetainUntilDate: new Date(now.getTime() + days * 24 * 60 * 60 * 1000) }
-}
+export const lockedUntil = ({ days }: { readonly days: number }, written: Date): Date =>
+  new Date(written.getTime() + days * 24 * 60 * 60 * 1000)

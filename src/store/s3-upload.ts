@@ -134,7 +134,7 @@ export async function lastWritten(
   client: S3Client,
   to: Upload['to'],
   UploadId: string,
-  initiated: Date,
+  initiated: Date | undefined, // SeaweedFS leaves it out
 ): Promise<Date | undefined> {
   let last = initiated
   let after = 0
@@ -144,7 +144,7 @@ export async function lastWritten(
       const { Parts = [], IsTruncated } = await client.send(
         new sdk.ListPartsCommand({ ...to, UploadId, PartNumberMarker }),
       )
-      for (const { LastModified } of Parts) if (LastModified !== undefined && LastModified > last) last = LastModified
+      for (const { LastModified } of Parts) if (LastModified && (!last || LastModified > last)) last = LastModified
       // At the end, Ceph 16 still reports more, with marker 0. Only a higher marker counts.
       const end = Math.max(after, ...Parts.map(({ PartNumber = 0 }) => PartNumber))
       if (!IsTruncated || end === after) break

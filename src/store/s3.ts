@@ -1,20 +1,25 @@
 // A store in an S3 bucket, at Amazon or any compatible server.
+
 import { randomBytes } from 'node:crypto'
+import { type Outbound, usualOutbound } from '../http/outbound.ts'
 import { collected, measured } from './bytes.ts'
-import { facts, type S3Place, s3Error } from './s3-errors.ts'
+import { deleteObjects, lockOfObject } from './s3-delete.ts'
+import { isDenied, isNotImplemented, type S3Place, s3Error } from './s3-errors.ts'
 import { createExclusively, keepsWritersApart } from './s3-exclusive.ts'
+import { objectsBelow, uploadsBelow } from './s3-list.ts'
 import { clientFor, creation, type S3Options, usualLimits, whereOf } from './s3-options.ts'
+import { usesPathStyle } from './s3-path-style.ts'
 import { s3Body } from './s3-read.ts'
 import { abort, lastWritten, upload } from './s3-upload.ts'
-import { checkKey, type Store, StoreError } from './store.ts'
+import { checkKey, isArchiveClass, isArchived, type Store, StoreError } from './store.ts'
 
 /**
- * Does not connect yet. The SDK is loaded here, so that other commands start faster.
+ * Sends no request yet. The SDK is loaded here, so that other commands start faster.
  * @param now sets the end of Object Lock's retention
  */
-export async function s3Store(options: S3Options, now: () => Date): Promise<Store> {
+export async function s3Store(options: S3Options, now: () => Date, outbound: Outbound = usualOutbound): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
-  const client = clientFor(sdk, options)
+  const client = clientFor(sdk, { ...options, pathStyle: await usesPathStyle(options, outbound) }, outbound)
   const where = whereOf(options)
   const Bucket = options.bucket
   const folder = options.prefix === '' ? '' : `${options.prefix}/`
@@ -28,7 +33,7 @@ export async function s3Store(options: S3Options, now: () => Date): Promise<Stor
       ({ accessKeyId }) => accessKeyId,
       () => undefined, // then the error that is being explained says so
     )
-    return { where, bucket: Bucket, endpoint: options.endpoint, accessKeyId }
+    return { where, bucket: Bucket, endpoint: options.endpoint, profile: options.profile, storageClass: options.storageClass, accessKeyId }
   }
   const told = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
     try {
@@ -37,12 +42,11 @@ export async function s3Store(options: S3Options, now: () => Date): Promise<Stor
       throw s3Error(await place(), what, error)
     }
   }
-  const pages = async function* <P>(what: string, from: AsyncIterable<P>): AsyncGenerator<P> {
-    const iterator = from[Symbol.asyncIterator]()
-    for (;;) {
-      const { done, value } = await told(what, () => iterator.next())
-      if (done) return
-      yield value
+  const each = async function* <T>(what: string, items: AsyncIterable<T>): AsyncGenerator<T> {
+    try {
+      yield* items
+    } catch (error) {
+      throw s3Error(await place(), what, error)
     }
   }
 
@@ -67,7 +71,7 @@ export async function s3Store(options: S3Options, now: () => Date): Promise<Stor
           }
         })(),
       )
-      const made = creation(sdk, options, now())
+      const made = creation(options, now())
       try {
         await upload({ sdk, client, to, creation: made, limits: options.limits ?? usualLimits }, stream)
         const { ContentLength, ObjectLockMode } = await client.send(new sdk.HeadObjectCommand(to))
@@ -93,32 +97,22 @@ export async function s3Store(options: S3Options, now: () => Date): Promise<Stor
       return await s3Body(range, open, work => told(`can't read ${key}`, work))
     },
     async *list(prefix) {
-      const found = sdk.paginateListObjectsV2({ client }, { Bucket, Prefix: folder + prefix })
-      for await (const { Contents } of pages("can't list", found)) {
-        for (const { Key, Size, LastModified } of Contents ?? []) {
-          if (Key === undefined || Size === undefined || LastModified === undefined) continue
-          if (!Key.endsWith('/')) yield { key: Key.slice(folder.length), bytes: Size, modified: LastModified }
-        }
+      const objects = objectsBelow(sdk, client, { Bucket, Prefix: folder + prefix })
+      for await (const { Key, Size, LastModified, StorageClass } of each("can't list", objects)) {
+        if (Key === undefined || Size === undefined || LastModified === undefined || Key.endsWith('/')) continue
+        const listed = { key: Key.slice(folder.length), bytes: Size, modified: LastModified }
+        yield isArchiveClass(StorageClass) ? { ...listed, isInArchive: true } : listed
       }
     },
     async delete(keys) {
       for (let from = 0; from < keys.length; from += 1000) {
-        const Objects = keys.slice(from, from + 1000).map(key => ({ Key: at(key).Key }))
-        await told("can't remove", async () => {
-          const { Errors } = await client.send(
-            new sdk.DeleteObjectsCommand({ Bucket, Delete: { Objects, Quiet: true } }),
-          )
-          const [first] = Errors ?? []
-          if (first === undefined) return
-          const trouble = first.Code === 'AccessDenied' ? 'denied' : 'other'
-          const saw = `${Errors?.length} of ${Objects.length} are still there, ${first.Key} first: ${first.Code}`
-          throw new StoreError(trouble, where, `can't remove: ${saw} ${first.Message ?? ''}`)
-        })
+        const batch = keys.slice(from, from + 1000).map(key => at(key).Key)
+        await told("can't remove", () => deleteObjects(sdk, client, options, batch))
       }
     },
     async createExclusive(key, bytes) {
       const to = at(key)
-      const made = creation(sdk, options, now())
+      const made = creation(options, now())
       const isThere = async () => {
         for await (const listed of store.list(key)) return listed.key === key
         return false
@@ -128,16 +122,8 @@ export async function s3Store(options: S3Options, now: () => Date): Promise<Stor
       return await told(`can't create ${key}`, () => createExclusively(sdk, client, object))
     },
     async keptUntil(key) {
-      const of = at(key)
-      try {
-        const head = await client.send(new sdk.HeadObjectCommand(of))
-        if (head.ObjectLockLegalHoldStatus === 'ON') return 'held'
-        const until = head.ObjectLockRetainUntilDate
-        return until !== undefined && until > now() ? until : undefined
-      } catch (error) {
-        if (facts(error).status === 404) return undefined
-        throw s3Error(await place(), `can't look at ${key}`, error)
-      }
+      const until = await told(`can't look at ${key}`, () => lockOfObject(sdk, client, options, at(key).Key))
+      return until instanceof Date && until <= now() ? undefined : until
     },
     async staysAfterRemoval() {
       try {
@@ -146,38 +132,32 @@ export async function s3Store(options: S3Options, now: () => Date): Promise<Stor
         const says = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
         return { isCertain: true, says }
       } catch (error) {
-        const { status } = facts(error)
-        if (status !== 403 && status !== 501)
+        if (!isDenied(error) && !isNotImplemented(error))
           throw s3Error(await place(), "can't ask whether the bucket keeps versions", error)
         const says = `bucket ${Bucket} does not say whether it keeps old versions; if it does, deleted backups cost money until a lifecycle rule removes them`
         return { isCertain: false, says }
       }
     },
     async *unfinished(prefix) {
-      const markers: { KeyMarker?: string; UploadIdMarker?: string } = {}
-      for (;;) {
-        const command = new sdk.ListMultipartUploadsCommand({ Bucket, Prefix: folder + prefix, ...markers })
-        const page = await told("can't list unfinished uploads", () => client.send(command))
-        for (const { Key, UploadId, Initiated } of page.Uploads ?? []) {
-          if (Key === undefined || UploadId === undefined || Initiated === undefined) continue
-          const key = Key.slice(folder.length)
-          const discard = async () => {
-            const gone = await abort(sdk, client, { Bucket, Key }, UploadId)
-            if (!gone) throw new StoreError('other', where, `the unfinished upload of ${key} can't be removed`)
-          }
-          const since = await told("can't look at an unfinished upload", () =>
-            lastWritten(sdk, client, { Bucket, Key }, UploadId, Initiated),
-          )
-          if (since !== undefined) yield { key, since, discard }
+      const uploads = uploadsBelow(sdk, client, { Bucket, Prefix: folder + prefix })
+      for await (const { Key, UploadId, Initiated } of each("can't list unfinished uploads", uploads)) {
+        if (Key === undefined || UploadId === undefined) continue
+        const key = Key.slice(folder.length)
+        const discard = async () => {
+          const gone = await abort(sdk, client, { Bucket, Key }, UploadId)
+          if (!gone) throw new StoreError('other', where, `the unfinished upload of ${key} can't be removed`)
         }
-        if (!page.IsTruncated || page.NextKeyMarker === undefined) return
-        markers.KeyMarker = page.NextKeyMarker
-        if (page.NextUploadIdMarker !== undefined) markers.UploadIdMarker = page.NextUploadIdMarker
+        const since = await told("can't look at an unfinished upload", () =>
+          lastWritten(sdk, client, { Bucket, Key }, UploadId, Initiated),
+        )
+        if (since !== undefined) yield { key, since, discard }
       }
     },
     async check() {
       const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
-      const probe = { Bucket, Key: folder + key, Body: randomBytes(32) }
+      // Like a real object, since policies demand its encryption (logstash-output-s3#146), but not locked.
+      const made = creation({ ...options, objectLock: undefined }, now())
+      const probe = { ...at(key), ...made, Body: randomBytes(32) }
       await told("can't write", () => client.send(new sdk.PutObjectCommand(probe)))
       try {
         if (!(await holds(key, probe.Body))) {
@@ -185,6 +165,12 @@ export async function s3Store(options: S3Options, now: () => Date): Promise<Stor
         }
         const apart = await told("can't write", () => keepsWritersApart(sdk, client, probe))
         return apart ? [] : [`${where} lets two writers overwrite the same object`]
+      } catch (error) {
+        if (!isArchived(error)) throw error
+        const remedy = 'use another storageClass, such as GLACIER_IR, and let a lifecycle rule archive old backups'
+        throw new StoreError('unsupported', where, "new objects are archived at once and can't be read back", {
+          remedy,
+        })
       } finally {
         await store.delete([key])
       }

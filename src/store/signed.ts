@@ -1,6 +1,5 @@
 // Checks who signed a backup, and whether you trust that key.
 import { Failed } from '../base/errors.ts'
-import { mapParallel } from '../base/parallel.ts'
 import { fingerprint, type PrivateSshKey, publicKeyText, verifierOf } from '../formats/ssh-key.ts'
 import { signingKey, sshSignature } from '../formats/ssh-signature.ts'
 import { collected } from './bytes.ts'
@@ -73,21 +72,6 @@ export async function whoSigned(
     if (error instanceof RangeError) return { by: 'bad-signature', why: 'it is too long for a signature' }
     throw error
   }
-}
-
-/** @throws StoreError */
-export async function whoSignedEach(
-  store: Store,
-  cluster: string,
-  backups: readonly Manifest[],
-  trusted: readonly Signer[],
-): Promise<ReadonlyMap<string, Signed>> {
-  const each = await mapParallel(
-    backups,
-    8,
-    async of => [of.backup, await whoSigned(store, cluster, of, trusted)] as const,
-  )
-  return new Map(each)
 }
 
 /** For the middle of a sentence. */

@@ -17,7 +17,14 @@ export interface Listed {
   readonly key: string
   readonly bytes: number
   readonly modified: Date
+  /** In a storage class from which it must be retrieved before it can be read. That may have been done. */
+  readonly isInArchive?: true
 }
+
+export const isArchiveClass = (name: string | undefined): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
+
+/** `held`: until a legal hold is lifted. `unknown`: we may not ask. Undefined: not protected, or not there. */
+export type KeptUntil = Date | 'held' | 'unknown' | undefined
 
 /** Left by a killed put. `list` and `get` don't see it, but it takes up space. */
 interface Unfinished {
@@ -41,20 +48,17 @@ export interface Store {
   put(key: string, body: AsyncIterable<Uint8Array>): Promise<Stored>
   /** A missing object throws `not-found` here; a truncated body throws while it is read. */
   get(key: string, range?: ByteRange): Promise<AsyncIterable<Uint8Array>>
-  /** All keys that begin with `prefix`, in the order of their UTF-8 bytes. */
+  /** All keys that begin with `prefix`, in the order of their UTF-8 bytes; SeaweedFS sorts folder by folder. */
   list(prefix: string): AsyncIterable<Listed>
   /** In any order. A missing key is not an error. */
   delete(keys: readonly string[]): Promise<void>
   /** Of several racing writers exactly one gets `created`, unless `check` reports otherwise. */
   createExclusive(key: string, bytes: Uint8Array): Promise<'created' | 'exists'>
-  /**
-   * Until when the store refuses to remove the object (Object Lock); `held`: a legal hold has to be
-   * lifted. Undefined if it is not protected, does not exist, or the store does not say.
-   */
-  keptUntil(key: string): Promise<Date | 'held' | undefined>
+  /** Until when the store protects the object (Object Lock). */
+  keptUntil(key: string): Promise<KeptUntil>
   /** What remains of removed objects, such as old versions; undefined if nothing. */
   staysAfterRemoval(): Promise<{ readonly isCertain: boolean; readonly says: string } | undefined>
-  /** What killed puts left under `prefix`. Active ones look the same: use `since` to decide. */
+  /** What killed puts left under `prefix`, if the store tells. Active ones look the same: use `since` to decide. */
   unfinished(prefix: string): AsyncIterable<Unfinished>
   /**
    * Writes, reads and removes a small object. Throws if the store can't hold backups.
@@ -67,6 +71,7 @@ export type StoreTrouble =
   | 'not-found' // no such object
   | 'no-such-place' // no such directory or bucket
   | 'denied' // credentials or permissions
+  | 'archived' // it must be retrieved from Glacier first
   | 'no-space'
   | 'unreachable'
   | 'busy' // the server asks to slow down, and we did
@@ -91,6 +96,8 @@ export class StoreError extends Failed {
 export function isNotFound(error: unknown): error is StoreError {
   return error instanceof StoreError && error.trouble === 'not-found'
 }
+
+export const isArchived = (error: unknown): boolean => error instanceof StoreError && error.trouble === 'archived'
 
 /** Begins the names of unfinished files in a directory store, so no key may contain it. */
 export const unfinishedMark = '.dcosctl-part-'

@@ -1,11 +1,11 @@
 // Stores what `verify` found, in a file beside the backup, whose manifest never changes.
 import { z } from 'zod'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
-import type { Cluster } from './backups.ts'
+import { type Cluster, recordKey } from './backups.ts'
 import { collected, once } from './bytes.ts'
 import { isBackupId } from './manifest.ts'
 import { type Signed, type Signer, signature, signedBy } from './signed.ts'
-import { isNotFound, type Store } from './store.ts'
+import { isArchived, isNotFound, type Store } from './store.ts'
 
 /**
  * From lowest to highest: read back; every object decoded; ZooKeeper replayed and compared with the
@@ -33,7 +33,6 @@ export type SeenRecord = Verified & { readonly signed: Signed }
 
 /** Bytes. The longest reason has 2000 characters. */
 const largest = 16 * 1024
-export const recordKey = (cluster: string, backup: string): string => `${cluster}/verified/${backup}.json`
 
 /** @throws StoreError */
 export async function recordVerified(
@@ -64,7 +63,8 @@ export async function readVerified(
     const { signature: text, ...plain } = seen.data
     return { ...plain, signed: signedBy(bytesOf(plain), text, trusted) }
   } catch (error) {
-    if (isNotFound(error) || error instanceof SyntaxError || error instanceof RangeError) return undefined
+    if (isNotFound(error) || isArchived(error) || error instanceof SyntaxError || error instanceof RangeError)
+      return undefined
     throw error
   }
 }

@@ -1,4 +1,5 @@
 // Plans `backup sign --all`: vouches for the backups that were taken before there were signatures.
+
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { signBackupsPlan } from '../../runbooks/one-backup.ts'
@@ -13,9 +14,8 @@ import { diffStates } from '../formats/zookeeper/diff-states.ts'
 import { isInSubtree } from '../inspect/subtree.ts'
 import { progressLine } from '../output/progress-line.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { listBackups } from '../store/backups.ts'
+import { examineBackups } from '../store/evidence.ts'
 import { type Manifest, manifestDigest } from '../store/manifest.ts'
-import { whoSignedEach } from '../store/signed.ts'
 import type { Store } from '../store/store.ts'
 import { verifyOne } from '../verify/verify-one.ts'
 import { verificationText } from '../verify/verify-text.ts'
@@ -38,8 +38,8 @@ export async function planSignAll(
 ): Promise<DcosPlan | undefined> {
   const store = await world.store()
   const { cluster } = world.file
-  const { whole } = await listBackups(store, cluster)
-  const signed = await whoSignedEach(store, cluster.name, whole, await world.signing.trusted())
+  const { whole, examined } = await examineBackups(store, cluster, await world.signing.trusted())
+  const signed = new Map(examined.map(one => [one.backup, one.signed]))
   const isSigned = ({ backup }: Manifest) => signed.get(backup)?.by === 'trusted'
   const unsigned = whole.filter(({ backup }) => signed.get(backup)?.by === 'nobody')
   const line = progressLine(process.stderr)

@@ -6,13 +6,15 @@ import { sayRestorable } from '../backup/restorable-text.ts'
 import { prepareSignature } from '../backup/signature-notes.ts'
 import { versionsOfBackup } from '../backup/version-of-backup.ts'
 import { versionsOfMasters } from '../backup/versions-of-masters.ts'
-import { DcosctlError, wrongUsage } from '../base/errors.ts'
+import { DcosctlError, ifThere, wrongUsage } from '../base/errors.ts'
 import { parseDuration } from '../config/duration.ts'
 import { refuseWhileBusy } from '../lock/session.ts'
 import { Busy } from '../lock/zookeeper/errors.ts'
 import { progressLine } from '../output/progress-line.ts'
 import { toStderr } from '../output/terminal.ts'
+import { examineBackups } from '../store/evidence.ts'
 import { WrongIdentity } from '../store/open-object.ts'
+import { isArchived } from '../store/store.ts'
 import type { VerifiedLevel } from '../store/verified.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { oldestVerifiedFirst } from './verify-all.ts'
@@ -47,7 +49,7 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   const store = await world.store()
   const { cluster } = world.file
   const names = flags.all
-    ? await oldestVerifiedFirst(store, cluster, asked.level, await world.signing.trusted())
+    ? oldestVerifiedFirst(await examineBackups(store, cluster, await world.signing.trusted()), asked.level)
     : [await chosenName(store, cluster, named)]
   if (names.length === 0) throw noBackup(store, cluster) // Verifying nothing is no success.
   const until =
@@ -55,18 +57,24 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   if (flags.record) await prepareSignature(world, text => toStderr(`${text}\n`))
   const running = versionsOfMasters(world.file)
   const done: (VerifiedOne & Restores)[] = []
+  const archived: string[] = []
   const line = progressLine(process.stderr)
   try {
     for (const backup of names) {
       if (performance.now() >= until) break
       const verify = (level: VerifiedLevel) =>
         verifyOne(world, store, backup, { ...asked, level }, text => line.show(flags.all ? `${backup}: ${text}` : text))
-      const one = await verify(asked.level).catch((error: unknown) => {
+      const verifying = verify(asked.level).catch((error: unknown) => {
         if (!flags.all || !(error instanceof WrongIdentity)) throw error
         toStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
         return verify('stored')
       })
+      const one = await ifThere(verifying, error => flags.all && isArchived(error))
       line.show('')
+      if (!one) {
+        archived.push(backup)
+        continue
+      }
       const { manifest } = one
       const taken = manifest && (await versionsOfBackup(world, manifest, flags.identity))
       done.push({ ...one, restores: manifest ? everyRestorable(manifest, await running, taken) : [] })
@@ -76,21 +84,29 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   } finally {
     line.close()
   }
-  const left = names.length - done.length
+  if (archived.length === names.length) throw allArchived(store.where)
+  const left = names.length - done.length - archived.length
   const texts = [
     ...done.map(one => {
       if (one.findings.length === 0) return [verificationText(one), ...sayRestorable(one.restores)].join('\n')
       return flags.all ? `${one.backup}:\n${verificationText(one)}` : verificationText(one)
     }),
+    ...archived.map(backup => `${backup} is archived, and was not verified.`),
     ...(left > 0 ? [`${left} more were not started within ${flags.within}; they come first next time.`] : []),
   ]
   const [only] = done
   const json =
     flags.all || !only
-      ? { store: store.where, backups: done.map(verificationJson), left }
+      ? { store: store.where, backups: done.map(verificationJson), left, archived }
       : { store: store.where, ...verificationJson(only) }
   return { text: texts.join('\n'), json, ending: verificationError(store.where, done) }
 }
+
+const allArchived = (where: string): DcosctlError =>
+  new DcosctlError('CHECK_FAILED', {
+    what: `Nothing was verified: every backup in ${where} is archived.`,
+    next: ['take a backup:  dcosctl backup'],
+  })
 
 function levelIn({ level, open, drill, drillOn }: VerifyFlags): VerifiedLevel {
   if (drill || drillOn !== undefined) return 'drilled'

@@ -41,9 +41,11 @@ const newer = await take('2026-11-20T020000Z-2222', '2.2.1', '2.2.1')
 const between = await take('2026-11-19T120000Z-3333', '2.1.1', '2.2.1')
 const signed = { by: 'nobody' } as const
 const listed = (backups: readonly Manifest[], running: readonly string[]) => {
-  const none = { written: new Map(), damaged: [], foreign: [], leftovers: [] }
+  const none = { archived: [], damaged: [], foreign: [], leftovers: [] }
   const now = new Date('2026-11-21T02:00:00Z')
-  return backupTable({ ...none, whole: backups }, new Map(), new Map(), running, now).replaceAll('\n  ', ' ')
+  const evidence = { signed, written: now, verified: undefined, isReadBack: true, hasArchivedObjects: false }
+  const examined = backups.map(manifest => ({ ...evidence, manifest, backup: manifest.backup }))
+  return backupTable({ ...none, whole: backups, examined }, running, now).replaceAll('\n  ', ' ')
 }
 const tooOld = 'was taken from DC/OS 2.1.1, but the masters run 2.2.1'
 

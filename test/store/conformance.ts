@@ -11,14 +11,22 @@ import { openStore } from './open-store.ts'
 
 const child = fileURLToPath(new URL('./put-until-killed.ts', import.meta.url))
 
+interface StoreTraits {
+  /** More than one page of a listing has. */
+  readonly many?: number
+  /** If not, its check must say so. */
+  readonly keepsWritersApart?: boolean
+  readonly listsUploads?: boolean
+  readonly sortsWholeKeys?: boolean
+}
+
 /**
  * @param fresh the address of an empty store, a new one for each test
- * @param many more than one page of a listing has
  */
 export function keepsThePromisesOfAStore(
   name: string,
   fresh: () => Promise<StoreAddress>,
-  { many = 1100 }: { readonly many?: number } = {},
+  { many = 1100, keepsWritersApart = true, listsUploads = true, sortsWholeKeys = true }: StoreTraits = {},
 ): void {
   const open = async () => openStore(await fresh())
 
@@ -108,7 +116,7 @@ export function keepsThePromisesOfAStore(
       expect(await keys(store, '')).toEqual([])
       await expect(store.get('backup/endless')).rejects.toMatchObject({ trouble: 'not-found' })
       const left = await gathered(store.unfinished('backup/'))
-      expect(left.map(({ key }) => key.split('/')[0])).toEqual(['backup'])
+      expect(left.map(({ key }) => key.split('/')[0])).toEqual(listsUploads ? ['backup'] : [])
       for (const { discard } of left) await discard()
       expect(await gathered(store.unfinished(''))).toEqual([])
     })
@@ -200,7 +208,8 @@ export function keepsThePromisesOfAStore(
       const all = ['a-b', 'a.b', 'a/b', 'a/b-c', 'a/b0/c', 'a0', 'ab', 'b/a', '\u{1F600}', '\uff5e']
       for (const key of all.toReversed()) await store.put(key, once(Buffer.from(key)))
 
-      expect(await keys(store, '')).toEqual([...all].sort(byBytes))
+      const listed = await keys(store, '')
+      expect(sortsWholeKeys ? listed : listed.sort(byBytes)).toEqual([...all].sort(byBytes))
       expect(await keys(store, 'a/')).toEqual(['a/b', 'a/b-c', 'a/b0/c'])
       expect(await keys(store, 'a/b')).toEqual(['a/b', 'a/b-c', 'a/b0/c'])
       expect(await keys(store, 'a/b0/')).toEqual(['a/b0/c'])
@@ -242,17 +251,18 @@ export function keepsThePromisesOfAStore(
       expect(await keys(store, '')).toEqual(['a/c'])
     })
 
-    test('of 8 who create the same key exactly one is told so, and the object is theirs', async () => {
-      const store = await open()
-      const writers = Array.from({ length: 8 }, (_, index) => Buffer.from(`writer ${index}`))
+    if (keepsWritersApart)
+      test('of 8 who create the same key exactly one is told so, and the object is theirs', async () => {
+        const store = await open()
+        const writers = Array.from({ length: 8 }, (_, index) => Buffer.from(`writer ${index}`))
 
-      const answers = await Promise.all(writers.map(bytes => store.createExclusive('lock', bytes)))
+        const answers = await Promise.all(writers.map(bytes => store.createExclusive('lock', bytes)))
 
-      expect(answers.filter(answer => answer === 'created')).toHaveLength(1)
-      expect(await read(store, 'lock')).toEqual(writers[answers.indexOf('created')])
-      expect(await keys(store, '')).toEqual(['lock'])
-      expect(await gathered(store.unfinished(''))).toEqual([])
-    })
+        expect(answers.filter(answer => answer === 'created')).toHaveLength(1)
+        expect(await read(store, 'lock')).toEqual(writers[answers.indexOf('created')])
+        expect(await keys(store, '')).toEqual(['lock'])
+        expect(await gathered(store.unfinished(''))).toEqual([])
+      })
 
     test('a removed key can be created again', async () => {
       const store = await open()
@@ -268,7 +278,7 @@ export function keepsThePromisesOfAStore(
     test('its check passes and leaves nothing behind', async () => {
       const store = await open()
 
-      expect(await store.check()).toEqual([])
+      expect(await store.check()).toEqual(keepsWritersApart ? [] : [expect.stringContaining('two writers')])
 
       expect(await keys(store, '')).toEqual([])
     })

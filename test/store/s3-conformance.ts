@@ -28,8 +28,10 @@ export interface S3Server {
 
 /** Where servers differ; the table with the reasons is in s3-double/README.md. */
 export interface Traits {
-  /** A KMS key id that the server knows. */
-  readonly kmsKey: string
+  /** A KMS key id that the server knows, if it has a KMS. */
+  readonly kmsKey?: string
+  readonly listsUploads?: boolean
+  readonly makesMissingBuckets?: boolean
   readonly conditionInVersionedBucket: 'honoured' | 'ignored'
 }
 
@@ -37,7 +39,7 @@ export interface Traits {
 export async function keepsThePromisesOfS3(
   name: string,
   { endpoint, accessKey, secretKey }: S3Server,
-  { kmsKey, conditionInVersionedBucket }: Traits,
+  { kmsKey, conditionInVersionedBucket, listsUploads = true, makesMissingBuckets = false }: Traits,
 ): Promise<{ readonly fresh: (more?: Partial<S3Address['options']>) => Promise<S3Address> }> {
   const credentials = { accessKeyId: accessKey, secretAccessKey: secretKey }
   const client = new S3Client({ endpoint, region: 'us-east-1', forcePathStyle: true, credentials })
@@ -103,8 +105,9 @@ export async function keepsThePromisesOfS3(
       const store = await openStore(await fresh({ bucket: 'nowhere' }))
 
       const asked = { trouble: 'no-such-place', message: expect.stringContaining('there is no bucket nowhere') }
-      await expect(store.check()).rejects.toMatchObject(asked)
       await expect(keys(store, '')).rejects.toMatchObject(asked)
+      if (makesMissingBuckets) return
+      await expect(store.check()).rejects.toMatchObject(asked)
       await expect(store.put('key', once(Buffer.from('x')))).rejects.toMatchObject(asked)
     })
 
@@ -117,13 +120,13 @@ export async function keepsThePromisesOfS3(
       })
     })
 
-    test('a storage class that S3 does not know is refused before anything is sent', async () => {
+    test('a storage class that the server does not know fails the check', async () => {
       const store = await openStore(await fresh({ storageClass: 'COLD' }))
 
-      await expect(store.put('key', once(Buffer.from('x')))).rejects.toMatchObject({ trouble: 'unsupported' })
+      await expect(store.check()).rejects.toMatchObject({ trouble: 'unsupported' })
     })
 
-    test.for([1_000, 12_000_000])('%i bytes are kept under KMS when asked for', async bytes => {
+    test.for(kmsKey ? [1_000, 12_000_000] : [])('%i bytes are kept under KMS when asked for', async bytes => {
       const prefix = `kms/${bytes}`
       const store = await openStore(await fresh({ prefix, serverSide: { kind: 'aws:kms', keyId: kmsKey } }))
 
@@ -172,7 +175,7 @@ export async function keepsThePromisesOfS3(
       expect(await plain.staysAfterRemoval()).toBeUndefined()
     })
 
-    test('an upload that nobody goes on with is as old as its newest part', async () => {
+    if (listsUploads) test('an upload that nobody goes on with is as old as its newest part', async () => {
       const { options } = await fresh()
       const store = await openStore(await fresh({ prefix: options.prefix }))
       const to = { Bucket: options.bucket, Key: `${options.prefix}/left` }

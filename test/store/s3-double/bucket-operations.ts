@@ -1,7 +1,7 @@
 // Operations on a bucket: made, listed, cleared.
-import { current, newBucket, remove, sortedKeys } from './buckets.ts'
+import { classOf, current, newBucket, remove, sortedKeys } from './buckets.ts'
 import { Refusal } from './refusal.ts'
-import { bucketOf, type Operations } from './request.ts'
+import { type Answer, bucketOf, type Operations, type Request, type State } from './request.ts'
 import { elements, text, xml } from './xml.ts'
 
 /** DeleteObjects takes so many keys. */
@@ -25,37 +25,8 @@ export const bucketOperations: Operations = {
     return { status: 200 }
   },
 
-  ListObjectsV2(request, state) {
-    const bucket = bucketOf(request, state)
-    const { query } = request
-    const prefix = query.get('prefix') ?? ''
-    const token = query.get('continuation-token')
-    const after = token === null ? (query.get('start-after') ?? '') : Buffer.from(token, 'base64').toString()
-    const keys = sortedKeys(bucket.objects.keys()).filter(key => key.startsWith(prefix) && isAfter(key, after))
-    const there = keys.flatMap(key => {
-      const version = current(bucket, key)
-      return version === undefined ? [] : [{ key, version }]
-    })
-    const page = there.slice(0, Math.min(state.pageSize, Number(query.get('max-keys') ?? state.pageSize)))
-    const last = page.at(-1)?.key
-    const isTruncated = page.length < there.length
-    const body = xml('ListBucketResult', {
-      Name: request.bucket,
-      Prefix: prefix,
-      KeyCount: page.length,
-      MaxKeys: state.pageSize,
-      IsTruncated: isTruncated,
-      ...(isTruncated && last !== undefined ? { NextContinuationToken: Buffer.from(last).toString('base64') } : {}),
-      Contents: page.map(({ key, version: { modified, etag, bytes } }) => ({
-        Key: key,
-        LastModified: modified.toISOString(),
-        ETag: etag,
-        Size: bytes.length,
-        StorageClass: 'STANDARD',
-      })),
-    })
-    return { status: 200, body }
-  },
+  ListObjects: (request, state) => listing(request, state, false),
+  ListObjectsV2: (request, state) => listing(request, state, !state.habits.has('no continuation tokens')),
 
   ListMultipartUploads(request, state) {
     const { uploads } = bucketOf(request, state)
@@ -112,6 +83,36 @@ export const bucketOperations: Operations = {
     const Deleted = isQuiet ? [] : asked.filter(({ Key }) => !failed.has(Key)).map(({ Key }) => ({ Key }))
     return { status: 200, body: xml('DeleteResult', { Deleted, Error: errors }) }
   },
+}
+
+function listing(request: Request, state: State, hasTokens: boolean): Answer {
+  const bucket = bucketOf(request, state)
+  const { query } = request
+  const prefix = query.get('prefix') ?? ''
+  const token = hasTokens && query.get('continuation-token')
+  const after = token
+    ? Buffer.from(token, 'base64').toString()
+    : (query.get(hasTokens ? 'start-after' : 'marker') ?? '')
+  const keys = sortedKeys(bucket.objects.keys()).filter(key => key.startsWith(prefix) && isAfter(key, after))
+  const there = keys.flatMap(Key => {
+    const version = current(bucket, Key)
+    if (version === undefined) return []
+    const { modified, etag, bytes } = version
+    return { Key, LastModified: modified.toISOString(), ETag: etag, Size: bytes.length, StorageClass: classOf(version) }
+  })
+  const Contents = there.slice(0, Math.min(state.pageSize, Number(query.get('max-keys') ?? state.pageSize)))
+  const last = Contents.at(-1)?.Key
+  const IsTruncated = Contents.length < there.length
+  const body = xml('ListBucketResult', {
+    Name: request.bucket,
+    Prefix: prefix,
+    KeyCount: Contents.length,
+    MaxKeys: state.pageSize,
+    IsTruncated,
+    ...(hasTokens && IsTruncated && last ? { NextContinuationToken: Buffer.from(last).toString('base64') } : {}),
+    Contents,
+  })
+  return { status: 200, body }
 }
 
 const isAfter = (key: string, marker: string): boolean => Buffer.compare(Buffer.from(key), Buffer.from(marker)) > 0

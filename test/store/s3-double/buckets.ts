@@ -98,3 +98,10 @@ export function etagOfParts(etags: readonly string[]): string {
 export function sortedKeys(keys: Iterable<string>): readonly string[] {
   return [...keys].sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
 }
+
+export const classOf = ({ headers }: Version): string => headers['x-amz-storage-class'] ?? 'STANDARD'
+
+export const inGlacier = (version: Version): Version => ({
+  ...version,
+  headers: { ...version.headers, 'x-amz-storage-class': 'GLACIER' },
+})

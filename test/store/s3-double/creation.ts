@@ -1,7 +1,8 @@
 // What an object is created with: storage class, the server's encryption, Object Lock. Asked for by headers, and told by headers.
+import { StorageClass } from '@aws-sdk/client-s3'
 import type { Bucket, Retention } from './buckets.ts'
 import { invalid, Refusal } from './refusal.ts'
-import type { Request } from './request.ts'
+import type { Request, State } from './request.ts'
 
 export interface Created {
   readonly headers: Readonly<Record<string, string>>
@@ -16,7 +17,15 @@ const remembered = [
 ]
 
 /** @throws Refusal for what S3 does not take */
-export function creationOf({ headers, payload, operation }: Request, bucket: Bucket): Created {
+export function creationOf({ headers, payload, operation }: Request, bucket: Bucket, { habits, now }: State): Created {
+  const classes: readonly string[] = habits.has('own storage classes')
+    ? ['STANDARD', 'NEARLINE']
+    : Object.values(StorageClass)
+  if (!classes.includes(headers.get('x-amz-storage-class') ?? 'STANDARD'))
+    throw new Refusal(400, 'InvalidStorageClass', 'The storage class you specified is not valid')
+  const byDefault = habits.has('default retention')
+    ? { mode: 'GOVERNANCE', until: new Date(now().getTime() + 86_400_000) }
+    : undefined
   const encryption = headers.get('x-amz-server-side-encryption')
   if (encryption !== undefined && encryption !== 'AES256' && encryption !== 'aws:kms')
     throw new Refusal(400, 'InvalidEncryptionAlgorithmError', 'The encryption request that you specified is not valid.')
@@ -37,7 +46,7 @@ export function creationOf({ headers, payload, operation }: Request, bucket: Buc
     headers: Object.fromEntries(
       [...headers].filter(([name]) => remembered.includes(name) || name.startsWith('x-amz-meta-')),
     ),
-    retention: mode === undefined || until === undefined ? undefined : { mode, until: new Date(until) },
+    retention: mode === undefined || until === undefined ? byDefault : { mode, until: new Date(until) },
   }
 }
 

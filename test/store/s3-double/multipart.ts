@@ -18,7 +18,7 @@ export const multipartOperations: Operations = {
     const { bucket: Bucket, key, headers } = request
     const wantsCrc32 = headers.get('x-amz-checksum-algorithm') === 'CRC32'
     const upload = {
-      ...creationOf(request, bucket),
+      ...creationOf(request, bucket, state),
       wantsCrc32,
       id: newId(),
       key,

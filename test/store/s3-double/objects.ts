@@ -1,5 +1,5 @@
 // Operations on one object.
-import { add, current, etagOf, newId, remove, type Version } from './buckets.ts'
+import { add, classOf, current, etagOf, newId, remove, type Version } from './buckets.ts'
 import { creationOf, retentionHeaders } from './creation.ts'
 import { crc32Of } from './payload.ts'
 import { invalid, Refusal } from './refusal.ts'
@@ -11,7 +11,7 @@ export const objectOperations: Operations = {
     const bucket = bucketOf(request, state)
     checkKey(request)
     const { headers, payload, key } = request
-    const created = creationOf(request, bucket)
+    const created = creationOf(request, bucket, state)
     refuseUnlessNew(request, state)
     const { bytes } = payload
     const version: Version = {
@@ -32,14 +32,16 @@ export const objectOperations: Operations = {
 
   GetObject(request, state) {
     const version = found(request, state)
+    if (['GLACIER', 'DEEP_ARCHIVE'].includes(classOf(version)))
+      throw new Refusal(403, 'InvalidObjectState', "The operation is not valid for the object's storage class")
     const { headers } = request
     const wanted = headers.get('if-match')
     if (wanted !== undefined && wanted !== version.etag) throw preconditionFailed()
     const range = rangeOf(headers.get('range'), version.bytes.length)
-    if (range === undefined) return { status: 200, headers: describe(request, version), body: version.bytes }
+    if (range === undefined) return { status: 200, headers: describe(request, version, state), body: version.bytes }
     const body = version.bytes.subarray(range.from, range.to + 1)
     const told = {
-      ...describe(request, version),
+      ...describe(request, version, state),
       'content-range': `bytes ${range.from}-${range.to}/${version.bytes.length}`,
     }
     return { status: 206, headers: without(told, 'x-amz-checksum-crc32'), body }
@@ -47,10 +49,14 @@ export const objectOperations: Operations = {
 
   HeadObject(request, state) {
     const version = found(request, state)
-    return { status: 200, headers: { ...describe(request, version), 'content-length': String(version.bytes.length) } }
+    return {
+      status: 200,
+      headers: { ...describe(request, version, state), 'content-length': String(version.bytes.length) },
+    }
   },
 
   DeleteObject(request, state) {
+    if (state.habits.has('deletes one by one')) found(request, state)
     remove(bucketOf(request, state), request.key, request.query.get('versionId') ?? undefined, state.now())
     return { status: 204 }
   },
@@ -108,14 +114,14 @@ export const toldOnCreation = ({ headers }: Version): Readonly<Record<string, st
     Object.entries(headers).filter(([name]) => name !== 'content-type' && !name.startsWith('x-amz-meta-')),
   )
 
-function describe({ headers: asked }: Request, version: Version): Readonly<Record<string, string>> {
+function describe({ headers: asked }: Request, version: Version, { habits }: State): Readonly<Record<string, string>> {
   const told = {
     'accept-ranges': 'bytes',
     etag: version.etag,
     'last-modified': version.modified.toUTCString(),
     ...version.headers,
     ...versionHeader(version),
-    ...retentionHeaders(version.retention),
+    ...retentionHeaders(habits.has('locks are hidden') ? undefined : version.retention),
   }
   return asked.get('x-amz-checksum-mode') === 'ENABLED' ? told : without(told, 'x-amz-checksum-crc32')
 }

@@ -1,11 +1,14 @@
 // What an operation of the double is given, and what it answers.
+
 import type { Bucket } from './buckets.ts'
+import type { Habit } from './habits.ts'
 import type { Payload } from './payload.ts'
 import { Refusal } from './refusal.ts'
 import type { Operation, Route } from './route.ts'
 
 export interface State {
   readonly buckets: Map<string, Bucket>
+  readonly habits: ReadonlySet<Habit>
   readonly now: () => Date
   /** Keys in one page of a listing; S3 has 1000. */
   readonly pageSize: number

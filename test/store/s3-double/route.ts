@@ -5,6 +5,7 @@ export type Operation =
   | 'CreateBucket'
   | 'GetBucketVersioning'
   | 'PutBucketVersioning'
+  | 'ListObjects'
   | 'ListObjectsV2'
   | 'ListMultipartUploads'
   | 'DeleteObjects'
@@ -24,17 +25,21 @@ export type Operation =
 export interface Route {
   readonly operation: Operation
   readonly bucket: string
+  readonly isPathStyle: boolean
   /** '' for an operation on the bucket. */
   readonly key: string
   readonly query: URLSearchParams
 }
 
-/** `https://host/bucket/key` only, the path style. */
-export function routeOf({ method, path, query: raw }: Signed): Route {
-  const [, bucket = '', ...rest] = path.split('/').map(part => decodeURIComponent(part))
+/** `https://host/bucket/key`, or `https://bucket.s3.domain/key`. */
+export function routeOf({ method, path, query: raw, headers }: Signed): Route {
+  const inHost = /^(.+?)\.s3\./.exec(headers.get('host') ?? '')?.[1]
+  const [, bucket = '', ...rest] = (inHost ? `/${inHost}${path}` : path)
+    .split('/')
+    .map(part => decodeURIComponent(part))
   const key = rest.join('/')
   const query = new URLSearchParams(raw.replaceAll('+', '%2B'))
-  return { operation: operationOf(method, key !== '', query), bucket, key, query }
+  return { operation: operationOf(method, key !== '', query), bucket, key, query, isPathStyle: !inHost }
 }
 
 function operationOf(method: string, hasKey: boolean, query: URLSearchParams): Operation {
@@ -45,7 +50,11 @@ function operationOf(method: string, hasKey: boolean, query: URLSearchParams): O
     if (method !== 'GET') return 'unknown'
     if (asks('versioning')) return 'GetBucketVersioning'
     if (asks('uploads')) return 'ListMultipartUploads'
-    return query.get('list-type') === '2' ? 'ListObjectsV2' : 'unknown'
+    return query.get('list-type') === '2'
+      ? 'ListObjectsV2'
+      : [...query.keys()].every(name => ['prefix', 'marker'].includes(name))
+        ? 'ListObjects'
+        : 'unknown'
   }
   switch (method) {
     case 'PUT':

@@ -1,8 +1,10 @@
 // A double of S3 over HTTP: the operations that dcosctl uses, with real signatures and checksums, and faults by name. README.md is its specification.
+
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { bucketOperations } from './bucket-operations.ts'
-import { type Bucket, newBucket } from './buckets.ts'
+import { type Bucket, inGlacier, newBucket } from './buckets.ts'
 import { type Fault, faults, type Injected } from './faults.ts'
+import { type Habit, refuseByHabit } from './habits.ts'
 import { multipartOperations } from './multipart.ts'
 import { objectOperations } from './objects.ts'
 import { payloadOf } from './payload.ts'
@@ -18,6 +20,7 @@ const operations: Operations = { ...bucketOperations, ...objectOperations, ...mu
 export interface S3DoubleOptions {
   /** Made at the start; `versions` and `lock` as the bucket's owner would have set them. */
   readonly buckets?: Readonly<Record<string, { readonly versions?: boolean; readonly lock?: boolean }>>
+  readonly habits?: readonly Habit[]
   readonly pageSize?: number
   readonly now?: () => Date
   /** 0: any that is free. */
@@ -39,6 +42,9 @@ export interface S3Double {
   readonly accessKey: string
   readonly secretKey: string
   readonly buckets: Map<string, Bucket>
+  readonly habits: Set<Habit>
+  /** Moves every object with this in its key to Glacier, as a lifecycle rule would. */
+  archive(part: string): void
   /** Every request, in the order in which they came. */
   readonly requests: readonly Seen[]
   /** Returns how to take the fault back. */
@@ -56,7 +62,8 @@ export async function startS3Double(options: S3DoubleOptions = {}): Promise<S3Do
     ([name, { versions = false, lock = false }]) =>
       [name, newBucket({ hasVersions: versions, hasLock: lock })] as const,
   )
-  const state: State = { buckets: new Map(made), now, pageSize }
+  const habits = new Set(options.habits)
+  const state: State = { habits, buckets: new Map(made), now, pageSize }
   const secrets = new Map([[accessKey, secretKey]])
   const injected = faults()
   const requests: Seen[] = []
@@ -87,6 +94,11 @@ export async function startS3Double(options: S3DoubleOptions = {}): Promise<S3Do
     requests,
     buckets: state.buckets,
     inject: injected.inject,
+    habits,
+    archive(part) {
+      for (const { objects } of state.buckets.values())
+        for (const [key, versions] of objects) if (key.includes(part)) objects.set(key, versions.map(inGlacier))
+    },
     async stop() {
       server.closeAllConnections()
       await new Promise(closed => server.close(closed))
@@ -143,6 +155,7 @@ async function answerTo(
   try {
     const seed = checkSignature(signed, secrets, state.now())
     refuseByFault(fault)
+    refuseByHabit(state.habits, { ...route, headers: signed.headers })
     const payload = payloadOf(Buffer.concat(chunks), signed.headers, seed)
     const perform = operations[route.operation]
     if (perform === undefined) throw new Refusal(501, 'NotImplemented', 'This double does not know that operation.')

@@ -1,0 +1,51 @@
+// Reads HTTPS_PROXY, HTTP_PROXY and NO_PROXY as curl does. Pure.
+import { BlockList, isIP } from 'node:net'
+
+export interface Destination {
+  /** A name or an address, without brackets. */
+  readonly host: string
+  readonly port: number
+  readonly isTls: boolean
+}
+
+export function destinationOf({ hostname, port, protocol }: URL): Destination {
+  const isTls = protocol === 'https:'
+  return { host: withoutBrackets(hostname), port: Number(port || (isTls ? 443 : 80)), isTls }
+}
+
+/** A proxy would take these for its own machine. */
+const thisMachine = ['localhost', '127.0.0.0/8', '::1']
+
+/** The proxy's address as it was written; undefined for a direct connection. */
+export function proxyFor(destination: Destination, environment: NodeJS.ProcessEnv): string | undefined {
+  const variable = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
+  const exceptions = [
+    ...thisMachine,
+    ...(variable('no_proxy')
+      ?.toLowerCase()
+      .match(/[^\s,]+/g) ?? []),
+  ]
+  if (exceptions.some(exception => covers(exception, destination))) return undefined
+  if (!destination.isTls) return variable('http_proxy')
+  // With this switch, Node's fetch sent the notifications of 0.3 and older through HTTP_PROXY as well.
+  return variable('https_proxy') ?? (environment.NODE_USE_ENV_PROXY === '1' ? variable('http_proxy') : undefined)
+}
+
+function covers(exception: string, { host, port }: Destination): boolean {
+  if (exception === '*') return true
+  const [, written = exception, onlyPort = port] = /^([^:]*|\[.*\]):(\d+)$/.exec(exception) ?? []
+  if (Number(onlyPort) !== port) return false
+  if (isIP(host)) return isInNetwork(host, withoutBrackets(written))
+  return `.${host}`.endsWith(`.${written.replace(/^\*?\./, '')}`)
+}
+
+function isInNetwork(address: string, network: string): boolean {
+  const [family, allBits] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const)
+  const [, first = '', bits = allBits] = /^([\da-f.:]+)(?:\/(\d+))?$/.exec(network) ?? []
+  if (isIP(first) !== isIP(address) || Number(bits) > allBits) return false
+  const list = new BlockList()
+  list.addSubnet(first, Number(bits), family)
+  return list.check(address, family)
+}
+
+const withoutBrackets = (host: string): string => host.replace(/^\[(.*)\]$/, '$1')

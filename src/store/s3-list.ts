@@ -1,0 +1,52 @@
+// Lists the objects and the unfinished uploads of a bucket, page by page.
+import type { _Object, MultipartUpload, S3Client } from '@aws-sdk/client-s3'
+import { Failed, ifThere } from '../base/errors.ts'
+import { isDenied, isNotImplemented } from './s3-errors.ts'
+import type { Sdk } from './s3-options.ts'
+
+interface Below {
+  readonly Bucket: string
+  readonly Prefix: string
+}
+
+/** Older Ceph, Scality and DigitalOcean answer ListObjectsV2 as version 1: truncated, but without a token. */
+export async function* objectsBelow(sdk: Sdk, client: S3Client, below: Below): AsyncGenerator<_Object> {
+  let ContinuationToken: string | undefined
+  let Marker: string | undefined
+  do {
+    const request = client.send(new sdk.ListObjectsV2Command({ ...below, ContinuationToken }))
+    const page = await ifThere(request, isNotImplemented)
+    if (!page) break
+    yield* page.Contents ?? []
+    if (!page.IsTruncated) return
+    Marker = page.Contents?.at(-1)?.Key ?? Marker
+    if (ContinuationToken && page.NextContinuationToken === ContinuationToken) throw stuck()
+    ContinuationToken = page.NextContinuationToken
+  } while (ContinuationToken)
+
+  for (;;) {
+    const {
+      Contents = [],
+      IsTruncated,
+      NextMarker,
+    } = await client.send(new sdk.ListObjectsCommand({ ...below, Marker }))
+    const next = NextMarker || Contents.at(-1)?.Key
+    if (IsTruncated && (next === undefined || next === Marker)) throw stuck()
+    yield* Contents
+    if (!IsTruncated) return
+    Marker = next
+  }
+}
+
+const stuck = (): Error => new Failed('the list is incomplete, and the server does not continue it')
+
+/** Nothing if the server does not tell us: a key that may only read is enough to list and restore backups. */
+export async function* uploadsBelow(sdk: Sdk, client: S3Client, below: Below): AsyncGenerator<MultipartUpload> {
+  for (let markers = {}; ; ) {
+    const request = client.send(new sdk.ListMultipartUploadsCommand({ ...below, ...markers }))
+    const page = await ifThere(request, error => isDenied(error) || isNotImplemented(error))
+    yield* page?.Uploads ?? []
+    if (!page?.IsTruncated || page.NextKeyMarker === undefined) return
+    markers = { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
+  }
+}

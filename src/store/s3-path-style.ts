@@ -1,0 +1,29 @@
+// Finds out whether the bucket goes into the host name or into the path.
+import { isIP } from 'node:net'
+import { hasCode } from '../base/errors.ts'
+import { connectOutbound, type Outbound } from '../http/outbound.ts'
+import { destinationOf } from '../http/proxy-variables.ts'
+import type { S3Options } from './s3-options.ts'
+
+/** The host name comes first, because some servers refuse the path. */
+export async function usesPathStyle({ pathStyle, endpoint, bucket }: S3Options, outbound: Outbound): Promise<boolean> {
+  const url = URL.parse(endpoint ?? '')
+  if (pathStyle !== undefined || !url) return pathStyle ?? false
+  const server = destinationOf(url)
+  // The SDK makes no host name of these either.
+  if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
+  const whyUnusable = async (host: string) => {
+    const quiet = { ...outbound, warn() {} }
+    return connectOutbound({ ...server, host }, quiet).then(socket => void socket.destroy(), faultOfName)
+  }
+  const named = `${bucket}.${server.host}`
+  const why = await whyUnusable(named)
+  if (why === undefined || (await whyUnusable(server.host)) !== undefined) return false
+  outbound.warn(`Write \`pathStyle: true\` beside the endpoint in the cluster file: ${named} ${why}.`)
+  return true
+}
+
+function faultOfName(error: unknown): string | undefined {
+  if (hasCode(error, 'ENOTFOUND', 'EAI_AGAIN')) return "can't be resolved"
+  return hasCode(error, 'ERR_TLS_CERT_ALTNAME_INVALID') ? "is not in the server's certificate" : undefined
+}

@@ -1,0 +1,27 @@
+// The S3 store on real servers besides Ceph.
+import { afterAll, describe } from 'vitest'
+import { condaMissing } from '../conda.ts'
+import { unless } from '../needs.ts'
+import { keepsThePromisesOfAStore } from '../store/conformance.ts'
+import { minios, seaweedfs, startRealServer } from '../store/real-servers.ts'
+import { keepsThePromisesOfS3 } from '../store/s3-conformance.ts'
+
+const servers = [
+  // It lists uploads only by their whole key (minio/minio#20989), and removes stale ones itself after a day.
+  ...minios.map(program => ({ program, kmsKey: 'arn:aws:kms:k1', listsUploads: false })),
+  { program: seaweedfs, makesMissingBuckets: true, sortsWholeKeys: false },
+]
+
+for (const { program, ...traits } of servers) {
+  const missing = condaMissing(program)
+  describe(program.name, unless(missing), async () => {
+    if (missing) return
+    const server = await startRealServer(program)
+    afterAll(() => server.stop())
+    const { fresh } = await keepsThePromisesOfS3(program.name, server, {
+      ...traits,
+      conditionInVersionedBucket: 'honoured',
+    })
+    keepsThePromisesOfAStore(program.name, fresh, traits)
+  })
+}
