@@ -2,7 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'
-import { acceptFlags, givenFlags, planFileFlags, runExits, runFlags } from '../src/cli/run-flags.ts'
+import { acceptFlags, givenFlags, planFileFlags, runExits, runFlags, storeFlag } from '../src/cli/run-flags.ts'
 
 export default class Restore extends BaseCommand {
   static override summary = 'Restore ZooKeeper, the Mesos replicated logs, Marathon apps or Metronome jobs.'
@@ -69,6 +69,7 @@ ${runExits}`
       helpValue: 'MASTER',
     }),
     identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
+    ...storeFlag('main'),
     ...acceptFlags(),
   }
 

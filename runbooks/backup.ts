@@ -15,11 +15,15 @@ export interface BackupOptions {
   /** For people: `s3://bucket/prefix` or a path. */
   readonly store: string
   readonly encryption: 'none' | readonly string[]
+  /** Not before a change: that waits for a backup with everything. */
+  readonly mayLack?: true
 }
 
 export interface BackupFacts extends Pick<Facts, 'cluster' | 'masters' | 'holds'> {
   /** Services without a leader, even after a wait. What only the leader knows is left out. */
   readonly leaderless?: readonly Leaderless[]
+  /** Those among them that may have a leader, but refuse us. */
+  readonly behindLogin?: readonly Leaderless[]
 }
 
 type Leaderless = 'mesos' | 'marathon' | 'metronome'
@@ -62,10 +66,6 @@ export const notIncluded = 'Not included: '
 export const troubleNotes = ({ notes }: Pick<DcosPlan, 'notes'>): readonly string[] =>
   notes.filter(note => note.startsWith(notIncluded) || note.includes(notUsed))
 
-/** Notes about what this cluster has and the backup lacks. Nobody may learn of that only when it is needed. */
-export const missingNotes = ({ notes }: Pick<DcosPlan, 'notes'>): readonly string[] =>
-  notes.filter(note => note.startsWith(notIncluded))
-
 export interface Contents {
   readonly objects: readonly PlannedObject[]
   readonly absent: readonly Absent[]
@@ -94,10 +94,17 @@ const onlyLeaderKnows: { readonly [L in Leaderless]: Absent } = {
   metronome: { what: 'Metronome jobs', why: 'no Metronome leads' },
 }
 
-function withoutLeader({ leaderless = [] }: BackupFacts, unavailable: readonly UnavailableMaster[]): readonly Absent[] {
+function withoutLeader(
+  { leaderless = [], behindLogin = [] }: BackupFacts,
+  unavailable: readonly UnavailableMaster[],
+): readonly Absent[] {
   const unreached = unreachedOf(unavailable).map(({ name }) => name)
   const mayLead = `the leader may be ${unreached.join(' or ')}, which can't be reached`
-  return leaderless.map(which => ({ ...onlyLeaderKnows[which], ...(unreached.length > 0 && { why: mayLead }) }))
+  return leaderless.map(which => ({
+    ...onlyLeaderKnows[which],
+    ...(unreached.length > 0 && { why: mayLead }),
+    ...(behindLogin.includes(which) && { why: 'the service requires a login' }),
+  }))
 }
 
 /** Without them, nobody may know which machines the backup is for. */
@@ -111,7 +118,7 @@ const freshFor = 3600
 
 /** For all runbooks that need a backup. */
 export const backUp = (
-  { store, encryption, way, objects, absent }: BackupOptions & Contents & { readonly way: BackupWay },
+  { store, encryption, way, objects, absent, mayLack }: BackupOptions & Contents & { readonly way: BackupWay },
   patience: TimeLimit,
 ): readonly Part<Action, Check>[] => [
   gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience),
@@ -121,6 +128,7 @@ export const backUp = (
     store,
     encryption,
     absent,
+    ...(mayLack && { mayLack }),
     objects: [...objects, ...ofControlHost],
   }),
   gate('fresh', 'The backup was read back and verified', { ask: 'backup-fresh', atMost: freshFor }, patience),

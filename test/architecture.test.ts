@@ -58,6 +58,7 @@ const rooms = [
   'src/backup/',
   'src/verify/',
   'src/prune/',
+  'src/copies/',
   'src/inspect/',
   'src/diff/',
   'src/trust/',

@@ -6,10 +6,11 @@ import { acceptFlags, runFlags } from '../../src/cli/run-flags.ts'
 export default class Backup extends BaseCommand {
   static override summary = 'Back up ZooKeeper, the Mesos replicated logs and other cluster state.'
   static override description =
-    `The cluster keeps running, and nothing is stopped unless you pass \`--way stopped\`. Every file is checked while it is copied, then read back from the store. An incomplete backup is never listed.
+    `The cluster keeps running, and nothing is stopped unless you pass \`--way stopped\`. Every file is checked while it is copied, then read back from the store. An interrupted backup is never listed.
 Without a terminal, as in cron, only failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
 
 ${exitList({
+  CHECK_FAILED: 'the backup is kept, but it lacks a part, or a second store lacks it',
   FAILED: 'there is no new backup; earlier ones are unchanged',
   SKIPPED: 'skipped because another run is active',
 })}`
@@ -65,34 +66,11 @@ ${exitList({
   async run() {
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
-    const { because } = await import('../../src/base/errors.ts')
-    const { clusterFilePlaces, loadClusterFile } = await import('../../src/config/load.ts')
-    const { backUpAndNotify, planOnly } = await import('../../src/schedule/nightly/back-up.ts')
-    const { withWorldOf } = await import('../../src/lock/with-world.ts')
-    const places = clusterFilePlaces(flags.config, process.env, process.cwd())
-    const { file, path: configPath, warnings } = await loadClusterFile(places)
-    // Every other command says them: they are no reason for a mail at night.
-    if (!flags.unattended) warnings.forEach(this.tell)
-    if (flags.plan) {
-      const { planText } = await import('../../src/plan/text.ts')
-      const { planJson } = await import('../../src/plan/plan-json.ts')
-      const plan = await planOnly(file, flags, process.env)
-      this.answer(planText(plan))
-      return planJson(plan)
-    }
-    const { reportRun, sayMissing } = await import('../../src/runs/report.ts')
-    const quiet = flags.quiet || (flags.progress === undefined && process.stderr.isTTY !== true)
-    const watching = { file, configPath, environment: process.env, skipBeside: flags.unattended, complain: this.tell }
-    const { left, ending } = await backUpAndNotify(watching, { ...flags, quiet })
-    // The backup is in the store, and everybody was notified: what fails here costs only the numbers.
-    if (flags.unattended) {
+    const { backUpAsAsked } = await import('../../src/schedule/nightly/back-up.ts')
+    const report = await backUpAsAsked(flags, this.tell, async world => {
       const { keepNumbers } = await import('../../src/health/keep-numbers.ts')
-      await withWorldOf(file, world => keepNumbers(world, process.env)).catch(error =>
-        this.tell(`The numbers for dcosctl check --since could not be saved: ${because(error)}.`),
-      )
-    }
-    const missing = sayMissing(left)
-    if (quiet && missing !== '') this.tell(missing)
-    return this.report({ ...reportRun(left), ...(quiet ? { text: '' } : {}), ending })
+      await keepNumbers(world, process.env)
+    })
+    return this.report(report)
   }
 }

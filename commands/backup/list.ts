@@ -1,5 +1,7 @@
 // `dcosctl backup list`: the backups in the store.
+
 import { BaseCommand } from '../../src/cli/base-command.ts'
+import { storeFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupList extends BaseCommand {
   static override summary = 'List the backups of this cluster, oldest first.'
@@ -12,11 +14,12 @@ export default class BackupList extends BaseCommand {
       command: "<%= config.bin %> backup list --json | jq -r '.whole[-1].backup'",
     },
   ]
+  static override flags = storeFlag('all')
 
   async run() {
     const { flags } = await this.parse(BackupList)
     const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { backupList } = await import('../../src/backup/list.ts')
-    return this.report(await withWorld(flags, backupList))
+    const { backupList } = await import('../../src/copies/list.ts')
+    return this.report(await withWorld(flags, world => backupList(world, flags.store)))
   }
 }

@@ -1,7 +1,8 @@
 // `dcosctl backup prune`: deletes the backups that no retention rule keeps.
+
 import { Flags } from '@oclif/core'
 import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
-import { runFlags } from '../../src/cli/run-flags.ts'
+import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupPrune extends BaseCommand {
   static override summary = 'Delete the backups that your retention rules no longer keep.'
@@ -15,7 +16,7 @@ ${exitList({ FAILED: 'pruning did not finish; run it again to continue' })}`
     '<%= config.bin %> backup prune',
     {
       description: 'Prune after each nightly backup (a line for crontab):',
-      command: '0 2 * * *  <%= config.bin %> backup --quiet && <%= config.bin %> backup prune --quiet',
+      command: '0 2 * * *  <%= config.bin %> backup --quiet; <%= config.bin %> backup prune --quiet',
     },
   ]
   static override flags = {
@@ -25,27 +26,15 @@ ${exitList({ FAILED: 'pruning did not finish; run it again to continue' })}`
       description: 'print only failures (default without a terminal)',
       relationships: [{ type: 'none', flags: ['progress'] }],
     }),
+    ...storeFlag('all'),
   }
 
   async run() {
     const { flags } = await this.parse(BackupPrune)
     const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { planPrune, pruneTable } = await import('../../src/prune/plan.ts')
-    const { planJson } = await import('../../src/plan/plan-json.ts')
-    return withWorld(flags, async world => {
-      const now = new Date()
-      const planned = await planPrune(world, now)
-      const quiet = flags.quiet || (flags.progress === undefined && process.stderr.isTTY !== true)
-      if (flags.plan || planned.plan.stages.length === 0) {
-        if (flags.plan || !quiet) this.answer(pruneTable(planned, now))
-        const { plan, decisions } = planned
-        // 0.2.0 and older said `fates`.
-        return { plan: planJson(plan), decisions, fates: decisions }
-      }
-      const { startRun } = await import('../../src/runs/start.ts')
-      const { reportRun } = await import('../../src/runs/report.ts')
-      const left = await startRun(world, planned.plan, { ...flags, quiet })
-      return this.report({ ...reportRun(left), ...(quiet ? { text: '' } : {}) })
-    })
+    const { pruneStores } = await import('../../src/schedule/nightly/prune.ts')
+    const report = await withWorld(flags, world => pruneStores(world, flags))
+    this.answer(report.text)
+    return this.report({ ...report, text: '' })
   }
 }

@@ -1,8 +1,9 @@
 // `dcosctl backup remove`: removes one backup that a person names.
+
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { runFlags } from '../../src/cli/run-flags.ts'
+import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupRemove extends BaseCommand {
   static override summary = 'Delete one backup, after showing it to you.'
@@ -15,6 +16,7 @@ export default class BackupRemove extends BaseCommand {
   static override flags = {
     ...runFlags,
     reason: Flags.string({ description: 'why you delete it; recorded in the journal', required: true }),
+    ...storeFlag('main'),
   }
 
   async run() {
@@ -24,7 +26,9 @@ export default class BackupRemove extends BaseCommand {
     const { confirm } = await import('../../src/runs/confirm.ts')
     const { startRun } = await import('../../src/runs/start.ts')
     const { reportRun } = await import('../../src/runs/report.ts')
-    return withWorld(flags, async world => {
+    const { inStore } = await import('../../src/world/stores.ts')
+    return withWorld(flags, async opened => {
+      const world = inStore(opened, flags.store)
       const { plan, preview } = await planRemove(world, args.backup, flags.reason)
       await confirm(plan.cluster.name, plan.title, flags.confirm, preview)
       return this.report(reportRun(await startRun(world, plan, flags)))

@@ -1,8 +1,9 @@
 // `dcosctl backup sign`: vouches for backups that have no trusted signature.
+
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
-import { runFlags } from '../../src/cli/run-flags.ts'
+import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupSign extends BaseCommand {
   static override summary = 'Sign backups that you know are yours, after verifying them.'
@@ -25,6 +26,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     all: Flags.boolean({ description: 'every backup without a signature' }),
     plan: Flags.boolean({ description: 'with --all: show them and exit', dependsOn: ['all'], exclusive: ['confirm'] }),
     confirm: runFlags.confirm,
+    ...storeFlag('main'),
   }
 
   async run() {
@@ -34,7 +36,9 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const wanted = { reason: flags.reason, identity: flags.identity }
     if ((args.backup === undefined) !== flags.all)
       throw wrongUsage('Name one backup, or use --all.', 'see them all:  dcosctl backup list')
-    return withWorld(flags, async world => {
+    const { inStore } = await import('../../src/world/stores.ts')
+    return withWorld(flags, async opened => {
+      const world = inStore(opened, flags.store)
       if (args.backup === undefined) {
         const { planSignAll } = await import('../../src/trust/plan-sign-all.ts')
         const { prepareSignature } = await import('../../src/backup/signature-notes.ts')

@@ -1,7 +1,9 @@
 // `dcosctl backup verify`: is a backup intact, and can a cluster be restored from it?
+
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
+import { storeFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupVerify extends BaseCommand {
   static override summary = 'Verify that a backup is intact and can be restored.'
@@ -58,22 +60,16 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
       dependsOn: ['all'],
     }),
     'no-record': Flags.boolean({ description: "don't save the result in the store" }),
+    ...storeFlag('all'),
   }
 
   async run() {
     const { args, flags } = await this.parse(BackupVerify)
     const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { verifyBackups } = await import('../../src/verify/verify-backups.ts')
-    return withWorld(flags, async world => {
-      const { text, json, ending } = await verifyBackups(world, args.backup, {
-        ...flags,
-        drillOn: flags['drill-on'],
-        zookeeperHome: flags['zookeeper-home'],
-        record: !flags['no-record'],
-      })
-      this.answer(text)
-      if (ending) this.showFailure(ending)
-      return json
-    })
+    const { verifyStores } = await import('../../src/verify/verify-backups.ts')
+    const { text, json, ending } = await withWorld(flags, world => verifyStores(world, args.backup, flags))
+    this.answer(text)
+    if (ending) this.showFailure(ending)
+    return json
   }
 }

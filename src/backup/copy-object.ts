@@ -1,10 +1,12 @@
 // Copies one object of a backup, and tries again if that fails.
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { because } from '../base/errors.ts'
 import type { Absent } from '../cluster/facts.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import type { StepContext } from '../engine/ports.ts'
 import type { PlannedObject } from '../plan/actions.ts'
+import { objectKinds } from '../plan/backup-objects.ts'
 import type { BackupWriter } from '../store/backup-writer.ts'
 import type { BackupObject } from '../store/manifest.ts'
 import { StoreError } from '../store/store.ts'
@@ -17,14 +19,15 @@ const tries = 3
 
 /**
  * Takes turns between the sources, so that one that restarts gets another chance. If a master stays
- * unreachable, its files are left out: the rest is worth having without them.
+ * unreachable, its files are left out: the rest is worth having without them. With `mayLack`, so
+ * is everything else that fails, except ZooKeeper and the replicated logs.
  * @throws the error of the last try
  */
 export async function copyObject(
   world: World,
   writer: BackupWriter,
   object: PlannedObject,
-  { run, signal, say }: Pick<StepContext, 'run' | 'signal' | 'say'>,
+  { run, signal, say, mayLack }: Pick<StepContext, 'run' | 'signal' | 'say'> & { readonly mayLack: boolean },
 ): Promise<BackupObject | Absent> {
   const { cluster: patience } = patienceOf(world.file)
   const sources = [object.from, ...(object.orElse ?? [])]
@@ -49,14 +52,19 @@ export async function copyObject(
       // Every source was tried since the last wait.
       const isRound = awaySince !== undefined && at === 0
       const isLate = isRound && performance.now() - (awaySince ?? 0) >= patience.within * 1000
-      if (isLate || failures >= tries + sources.length - 1) {
-        if (object.what === 'node-files' && isOutage(error)) return { what: `files of ${from}`, why: because(error) }
-        throw error
-      }
+      if (isLate || failures >= tries + sources.length - 1) return leftOut(object, error, mayLack)
       say(`${object.name} is copied again${sources.length > 1 ? `, from ${sources[at]}` : ''}: ${because(error)}`)
       if (isRound) await pause(patience.every * 1000, undefined, { signal })
     }
   }
+}
+
+/** @throws the error if the backup can't do without this object */
+function leftOut({ what, name, from }: PlannedObject, error: unknown, mayLack: boolean): Absent {
+  if (what === 'node-files' && (mayLack || isOutage(error))) return { what: `files of ${from}`, why: because(error) }
+  if (mayLack && objectKinds.some(({ kind, place }) => kind === what && place))
+    return { what: name, why: because(error) }
+  throw error
 }
 
 /** Replicated logs are named after the master that they come from. */

@@ -15,6 +15,6 @@ export async function planBackup(world: World, ways: WayFlags = {}): Promise<Dco
   const waiting: OnWaiting = (what, left) => {
     if (!ways.quiet) line.show(`Waiting for ${what} (at most ${sayDuration(left)})`)
   }
-  const plan = planOfWay(world, { store: store.where, encryption }, ways, whoami().user, waiting)
+  const plan = planOfWay(world, { store: store.where, encryption, mayLack: true }, ways, whoami().user, waiting)
   return withSignatureNote(world, await plan.finally(() => line.close()))
 }

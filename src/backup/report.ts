@@ -12,6 +12,7 @@ import type { Manifest } from '../store/manifest.ts'
 import { type Signed, saySigned } from '../store/signed.ts'
 import type { SeenRecord } from '../store/verified.ts'
 import { highestOf } from '../store/verified-after.ts'
+import { sayGaps } from './gaps.ts'
 import { everyRestorable } from './restorable.ts'
 import { restoresCell, sayIncompleteLogs, sayLimits, sayRestorable } from './restorable-text.ts'
 
@@ -51,6 +52,7 @@ export function backupTable(
     rows.length > 0
       ? [table(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)]
       : [archived.length > 0 ? 'No backup can be read.' : 'There are no backups.']
+  lines.push(...whole.flatMap(sayGaps).flatMap(gap => wrap(gap, textColumns, '  ')))
   lines.push(...limitLines(whole, running), ...signerLines(examined))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
   for (const { backup, why } of damaged) lines.push(`Damaged: ${backup}: ${why}`)

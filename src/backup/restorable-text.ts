@@ -3,6 +3,7 @@
 import { listAll } from '../cluster/list-some.ts'
 import { capitalized, oneLine } from '../output/one-line.ts'
 import type { Manifest } from '../store/manifest.ts'
+import { gapsOf } from './gaps.ts'
 import {
   type everyRestorable,
   incompleteLogs,
@@ -59,6 +60,7 @@ export function sayRestorable(all: Restorables): readonly string[] {
 
 /** `all`, `parts`, or the DC/OS version that it can be restored into if no master answers. */
 export function restoresCell(backup: Manifest, now: readonly string[]): string {
+  if (gapsOf(backup).length > 0) return 'parts'
   // Every DC/OS has Marathon: it could not be asked.
   if (restorable(backup, 'marathon', now).can === 'absent') return 'parts'
   const whole = [restorable(backup, 'zookeeper', now), restorable(backup, 'replicated-log', now)]

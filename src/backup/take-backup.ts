@@ -15,13 +15,8 @@ import { saySigned, whoSigned } from '../store/signed.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore } from '../world/planned-store.ts'
 import { copyObject } from './copy-object.ts'
+import { znodeKinds } from './gaps.ts'
 import { sayLogs } from './restorable-text.ts'
-
-/** apache/zookeeper `EphemeralType.java`: clients see no owner of these. */
-const znodeKinds = {
-  what: 'which znodes are containers or have a TTL',
-  why: "ZooKeeper's API shows them like persistent ones",
-}
 
 export const takeBackup: Does<'take-backup'> = {
   async look(_action, world, { run }) {
@@ -37,7 +32,7 @@ export const takeBackup: Does<'take-backup'> = {
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${saySigned(signed)}` }
   },
 
-  async perform({ way, objects, absent, encryption, store: meant }, world, { run, signal, say }) {
+  async perform({ way, objects, absent, encryption, mayLack = false, store: meant }, world, { run, signal, say }) {
     const store = await plannedStore(world, meant)
     const { cluster } = world.file
     await deleteLeftover(store, backupFolder(cluster, run))
@@ -55,7 +50,7 @@ export const takeBackup: Does<'take-backup'> = {
       let bytes = 0
       const missing = [...absent]
       for (const object of objects) {
-        const facts = await copyObject(world, writer, object, { run, signal, say })
+        const facts = await copyObject(world, writer, object, { run, signal, say, mayLack })
         if ('why' in facts) {
           missing.push(facts)
           say(`not included: ${facts.what}: ${facts.why}`)

@@ -16,7 +16,7 @@ import { isOutage, NoLeader } from '../survey/outage.ts'
 import { survey } from '../survey/survey.ts'
 import { catchOutage, type OnWaiting, surveyWhenHealthy } from '../survey/survey-when-healthy.ts'
 import { withoutUnavailableMasters } from '../survey/unavailable-masters.ts'
-import { surveyWithoutLeaders } from '../survey/without-leaders.ts'
+import { surveyWithoutLeaders, wantsLogin } from '../survey/without-leaders.ts'
 import { lookForQuorum, membersAtRest, type Quorum } from '../survey/zookeeper-at-rest.ts'
 import { reachOne } from '../survey/zookeeper-session.ts'
 import { masterNames, type World } from '../world/world.ts'
@@ -95,6 +95,7 @@ async function planFromServing(world: World, options: RunningOptions, patience: 
     if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeader('No ZooKeeper server leads.', look)
     return backup(facts, { ...options, unavailable }, patience)
   } catch (error) {
+    if (wantsLogin(error)) return withoutLeaders(world, options, patience, error)
     if (!(error instanceof NoLeader) || unavailable.length === 0) throw error
     throw new NoLeader(`${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`, look)
   }

@@ -8,7 +8,11 @@ import { joinLines, withoutLineBreaks } from './line-breaks.ts'
 export const exitCodes = {
   BUG: { exit: 1, means: 'internal error' },
   USAGE: { exit: 2, means: 'wrong usage or invalid cluster file; nothing was changed' },
-  CHECK_FAILED: { exit: 3, was: 'UNWELL', means: 'a check failed, or verify or inspect found a problem' },
+  CHECK_FAILED: {
+    exit: 3,
+    was: 'UNWELL',
+    means: 'a check, verify or inspect found a problem, or a backup lacks something',
+  },
   FAILED: { exit: 4, was: 'NO_RESULT', means: 'the backup or prune failed; no half-finished backup is left behind' },
   SKIPPED: { exit: 5, means: 'skipped because another run is active' },
   REFUSED: { exit: 10, means: 'refused before it started; nothing was changed' },

@@ -58,3 +58,10 @@ export const givenFlags = (
   flags: Readonly<Record<string, unknown>>,
   { flags: seen }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
 ): readonly string[] => Object.keys(flags).filter(name => seen[name]?.setFromDefault !== true)
+
+export const storeFlag = (byDefault: 'main' | 'all') => ({
+  store: Flags.string({
+    description: `use this store: main, or a name under \`copies\` (default: ${byDefault})`,
+    helpValue: 'NAME',
+  }),
+})

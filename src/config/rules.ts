@@ -1,7 +1,10 @@
 // Rules for the cluster file that a schema can't express. All of them are checked.
+
+import { resolve } from 'node:path'
 import { isAddress } from '../cluster/node-name.ts'
+import { isArchiveClass } from '../store/store.ts'
 import { whyNoRecipient } from './age-recipient.ts'
-import type { ClusterFile } from './schema.ts'
+import { type ClusterFile, mainStore } from './schema.ts'
 
 interface BrokenRule {
   readonly path: readonly (string | number)[]
@@ -64,6 +67,33 @@ const recipientsAreValid: Rule = ({ encryption }) =>
     return says === undefined ? [] : [{ path: ['encryption', index], says }]
   })
 
+const storesOf = ({ store, copies = {} }: ClusterFile) => [
+  ...(store ? [{ path: ['store'], store }] : []),
+  ...Object.entries(copies).map(([name, copy]) => ({ path: ['copies', name], store: copy })),
+]
+
+const copiesAreElsewhere: Rule = file => {
+  if (!file.copies) return []
+  if (!file.store) return [{ path: ['copies'], says: 'needs `store:` beside it' }]
+  if (mainStore in file.copies) return [{ path: ['copies', mainStore], says: 'is the name of `store`: choose another' }]
+  const byPlace = Map.groupBy(storesOf(file), ({ store }) =>
+    's3' in store ? `${store.s3.endpoint} ${store.s3.bucket} ${store.s3.prefix}` : resolve(store.directory),
+  )
+  return [...byPlace.values()].flatMap(([first, ...others]) =>
+    others.map(({ path }) => ({ path, says: `is the same place as ${first?.path.join('.')}` })),
+  )
+}
+
+/** Only at Amazon: other servers choose what their names mean. Older backups must stay within reach, so it only warns. */
+const storageClassIsReadable: Rule = file =>
+  storesOf(file)
+    .filter(({ store }) => 's3' in store && !store.s3.endpoint && isArchiveClass(store.s3.storageClass))
+    .map(({ path }) => ({
+      path: [...path, 's3', 'storageClass'],
+      says: "can't be read back, so every backup fails: use GLACIER_IR",
+      isWarning: true,
+    }))
+
 const retentionKeepsSomething: Rule = ({ retention }) =>
   retention && Object.values(retention.keep).every(wanted => wanted === 0)
     ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
@@ -73,6 +103,8 @@ const rules: readonly Rule[] = [
   numberOfMasters,
   uniqueNamesAndAddresses,
   storeSaysHowItIsEncrypted,
+  copiesAreElsewhere,
+  storageClassIsReadable,
   recipientsAreValid,
   retentionKeepsSomething,
 ]

@@ -58,6 +58,29 @@ const patience = (within: string, every: string, steady: string) =>
     .strictObject({ within: duration(within), every: duration(every), steady: duration(steady) })
     .default({ within, every, steady })
 
+/** What `store` is called beside the names under `copies`. */
+export const mainStore = 'main'
+
+const store = z.union([
+  z.strictObject({ directory: z.string().min(1) }),
+  z.strictObject({
+    s3: z.strictObject({
+      bucket: z.string().min(3),
+      prefix: z
+        .string()
+        .regex(/^[^/].*[^/]$|^[^/]?$/, 'begins or ends with a slash')
+        .default(''),
+      region: z.string().default('us-east-1'),
+      endpoint: z.url().optional(),
+      pathStyle: z.boolean().optional(),
+      profile: z.string().min(1).optional(),
+      storageClass: z.string().optional(),
+      serverSide: z.union([z.literal('AES256'), z.strictObject({ kmsKey: z.string().min(1) })]).optional(),
+      objectLock: z.strictObject({ mode: z.enum(['GOVERNANCE', 'COMPLIANCE']), days: z.int().min(1) }).optional(),
+    }),
+  }),
+])
+
 export const clusterFileSchema = z.strictObject({
   cluster: z.strictObject({
     name,
@@ -75,26 +98,8 @@ export const clusterFileSchema = z.strictObject({
     connectWithin: duration('20s'),
   }),
   zookeeper: z.strictObject({ sessionTimeout: duration('30s'), auth: secret.optional() }).prefault({}),
-  store: z
-    .union([
-      z.strictObject({ directory: z.string().min(1) }),
-      z.strictObject({
-        s3: z.strictObject({
-          bucket: z.string().min(3),
-          prefix: z
-            .string()
-            .regex(/^[^/].*[^/]$|^[^/]?$/, 'begins or ends with a slash')
-            .default(''),
-          region: z.string().default('us-east-1'),
-          endpoint: z.url().optional(),
-          pathStyle: z.boolean().default(false),
-          storageClass: z.string().optional(),
-          serverSide: z.union([z.literal('AES256'), z.strictObject({ kmsKey: z.string().min(1) })]).optional(),
-          objectLock: z.strictObject({ mode: z.enum(['GOVERNANCE', 'COMPLIANCE']), days: z.int().min(1) }).optional(),
-        }),
-      }),
-    ])
-    .optional(),
+  store: store.optional(),
+  copies: z.record(name, store).optional(),
   encryption: z
     .union([z.literal('none'), z.array(z.string().startsWith('age1', 'is not an age recipient')).min(1)])
     .optional(),

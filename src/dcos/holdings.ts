@@ -14,6 +14,9 @@ name=etcd-data has test -d /var/lib/dcos/etcd
 
 /** How a reason begins if nothing is missing. Manifests keep it. */
 export const hasNone = 'this cluster has none'
+/** Left out on purpose. Manifests keep these words, too. */
+export const noBootstrapHost = 'the cluster file names no bootstrap host'
+export const genconfServe = 'bootstrap genconf/serve'
 
 export interface MasterHolds {
   readonly metronome: boolean

@@ -54,6 +54,6 @@ function textOf({ cluster, host, what, state, code, exit }: Ended, event: Moment
     case 'skipped':
       return `The backup of ${cluster.name} was skipped on ${host}: ${what}`
     case 'failure':
-      return `The backup of ${cluster.name} failed on ${host}: ${what}${state ? ` ${state}` : ''} (${code}, exit ${exit})`
+      return `The backup of ${cluster.name} ${code === 'CHECK_FAILED' ? 'is incomplete' : 'failed'} on ${host}: ${what}${state ? ` ${state}` : ''} (${code}, exit ${exit})`
   }
 }

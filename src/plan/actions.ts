@@ -166,6 +166,8 @@ export const action = z.discriminatedUnion('do', [
     objects: z.array(backupObject),
     /** What this cluster lacks, or what is left out on purpose, and why. */
     absent: z.array(z.strictObject({ what: line, why: z.string() })).default([]),
+    /** An object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
+    mayLack: z.literal(true).exactOptional(),
   }),
   /**
    * Stops the service, copies its files on the node's disk and starts it again. A timer on the node

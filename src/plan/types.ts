@@ -124,6 +124,8 @@ export const madeFrom = z.discriminatedUnion('command', [
     how: restoreMode,
     node: nodeName.nullable(),
     identity: line.startsWith('/').nullable(),
+    /** Its name in the cluster file, if it was given. */
+    store: line.exactOptional(),
   }),
 ])
 export type MadeFrom = Immutable<z.infer<typeof madeFrom>>

@@ -4,9 +4,11 @@ import type { RetentionRules } from '../plan/actions.ts'
 import type { Backups, Cluster } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'
 import { examineBackups, type KnownBackups } from '../store/evidence.ts'
+import type { Manifest } from '../store/manifest.ts'
 import { whyUnreliable } from '../store/reliable.ts'
 import type { Signer } from '../store/signed.ts'
 import type { Store } from '../store/store.ts'
+import { keepLastParts } from './keep-last-parts.ts'
 import { applyRetention, type RetentionDecision } from './retention.ts'
 
 export interface Prunable {
@@ -27,10 +29,17 @@ export async function prunable(
   known?: KnownBackups,
 ): Promise<Prunable> {
   const backups = await examineBackups(store, cluster, trusted, known)
-  const judged = backups.examined.map(one => ({ backup: one.backup, why: whyUnreliable(one, now)?.why }))
-  const counted = judged.flatMap(({ backup, why }) => (why === undefined ? backup : []))
+  const judged = backups.examined.map(one => ({ ...one, why: whyUnreliable(one, now)?.why }))
+  const counted = judged.flatMap(({ manifest, why }) => (why === undefined ? manifest : []))
   const notCounted = judged.flatMap(({ backup, why }) => (why === undefined ? [] : { backup, why }))
-  return { backups, decisions: applyRetention(counted, rules), notCounted }
+  return { backups, decisions: decideRetention(counted, rules), notCounted }
+}
+
+/** Oldest first. @param counted backups that are known to be good */
+export function decideRetention(counted: readonly Manifest[], rules: RetentionRules): readonly RetentionDecision[] {
+  const oldestFirst = counted.toSorted((a, b) => (a.backup < b.backup ? -1 : 1))
+  const names = oldestFirst.map(({ backup }) => backup)
+  return keepLastParts(applyRetention(names, rules), oldestFirst)
 }
 
 /** Unfinished uploads outside of incomplete backups: retried parts, or verification records. */

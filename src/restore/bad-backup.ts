@@ -11,6 +11,7 @@ import { StoreError } from '../store/store.ts'
 import { type DamagedObject, damagedAmong } from '../store/verify-backup.ts'
 import { versionsNow } from '../survey/dcos-versions.ts'
 import { newestBackup } from '../survey/newest-backup.ts'
+import { withOtherStores } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { parseOnly } from './options.ts'
 
@@ -54,7 +55,7 @@ export async function suggestAnother(
   asked: Asked,
   { code, message, state, next, cause }: DcosctlError,
   except?: string,
-): Promise<DcosctlError> {
+): Promise<unknown> {
   const { what } = parseOnly(asked.only)
   const now = await versionsNow(world)
   const unfit = (backup: Manifest) => {
@@ -65,12 +66,13 @@ export async function suggestAnother(
   const other = newest
     ? `restore the newest good backup instead:  ${commandFor(asked, newest.backup)}`
     : 'there is no other good backup that this can be restored from'
-  return new DcosctlError(code, {
+  const ending = new DcosctlError(code, {
     what: message,
     next: [other, ...next],
     cause,
     ...(state === undefined ? {} : { state }),
   })
+  return withOtherStores(world, asked.store, ending)
 }
 
 /** Without `--at`, because another backup has other states. */

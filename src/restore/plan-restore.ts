@@ -1,10 +1,12 @@
 // Plans a restore, from the command line or from a saved plan.
+
 import { resolve } from 'node:path'
 import { DcosctlError, wrongUsage } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import { toStderr } from '../output/terminal.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, MadeFrom, RestoreMode } from '../plan/types.ts'
+import { inStore, withOtherStores } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { explainFailure, suggestAnother } from './bad-backup.ts'
 import { planMetronome } from './jobs/plan-metronome.ts'
@@ -31,6 +33,7 @@ export interface RestoreFlags {
   readonly how: RestoreMode
   readonly node?: string | undefined
   readonly identity?: string | undefined
+  readonly store?: string | undefined
   readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
 }
@@ -59,6 +62,7 @@ export async function planRestore(world: World, named: string | undefined, flags
       how,
       node,
       identity: identity === undefined ? null : resolve(identity),
+      ...(flags.store !== undefined && { store: flags.store }),
     },
     accept.map(what => ({ what, by: user, reason })),
   )
@@ -66,10 +70,11 @@ export async function planRestore(world: World, named: string | undefined, flags
 
 /** @throws as `planRestore` */
 export async function planRestoreFrom(
-  world: World,
+  opened: World,
   from: Extract<MadeFrom, { command: 'restore' }>,
   acceptable: readonly Acceptance[],
 ): Promise<DcosPlan> {
+  const world = inStore(opened, from.store)
   const only = parseOnly(from.only)
   const at = from.at === null ? undefined : parseAt(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
@@ -85,7 +90,9 @@ export async function planRestoreFrom(
   }
   const { manifest: backup, accepted } = await trustedBackup(world, from.backup, acceptable).catch(
     async (error: unknown) => {
-      throw error instanceof DcosctlError ? await suggestAnother(world, from, error) : error
+      throw error instanceof DcosctlError
+        ? await suggestAnother(world, from, error)
+        : withOtherStores(world, from.store, error)
     },
   )
   const plan = await planners[only.what](world, backup, { ...options, accepted }).catch(async (error: unknown) => {

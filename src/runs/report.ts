@@ -1,5 +1,5 @@
 // Formats runs: as a table, in detail, and after they end.
-import { missingNotes, troubleNotes } from '../../runbooks/backup.ts'
+import { troubleNotes } from '../../runbooks/backup.ts'
 import type { Report } from '../cli/base-command.ts'
 import { table } from '../cli/table.ts'
 import { whoami } from '../cli/whoami.ts'
@@ -63,13 +63,6 @@ function afterwards(run: string, state: RunState): readonly string[] {
       : []),
   ]
   return next.length > 0 ? ['Try this:', ...points(next)] : []
-}
-
-/** What a backup lacks that the cluster has: also for those who want to hear nothing else. Empty if it is complete. */
-export function sayMissing({ run, outcome, state }: RunResult): string {
-  const notes = outcome.run === 'finished' ? missingNotes(state.plan) : []
-  if (notes.length === 0) return ''
-  return [`Backup ${run} is incomplete.`, ...notes].flatMap(line => wrap(line, textColumns)).join('\n')
 }
 
 export interface RunEnding {

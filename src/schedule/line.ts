@@ -9,15 +9,35 @@ export interface ScheduledLine {
   readonly waitIfBusy: string | undefined
 }
 
-export const wordsOf = ({ launcher, config, startWithin, waitIfBusy }: ScheduledLine): readonly string[] => [
-  launcher,
-  'backup',
-  '--config',
+/** Every flag of `dcosctl backup`, so that a test asks about a new one. False: not at night. */
+export const nightlyFlags = ({
   config,
-  '--quiet',
-  '--unattended',
-  ...(waitIfBusy === undefined ? ['--skip-if-busy'] : ['--wait-if-busy', waitIfBusy]),
-  ...(startWithin === undefined ? [] : ['--start-within', startWithin]),
+  startWithin,
+  waitIfBusy,
+}: ScheduledLine): Readonly<Record<string, string | boolean>> => ({
+  config,
+  quiet: true,
+  unattended: true,
+  'skip-if-busy': waitIfBusy === undefined,
+  'wait-if-busy': waitIfBusy ?? false,
+  'start-within': startWithin ?? false,
+  // Nobody watches.
+  json: false,
+  plan: false,
+  progress: false,
+  // A person decides these for one backup.
+  way: false,
+  accept: false,
+  reason: false,
+})
+
+export const wordsOf = (line: ScheduledLine): readonly string[] => [
+  line.launcher,
+  'backup',
+  ...Object.entries(nightlyFlags(line)).flatMap(([name, value]) => {
+    if (value === false) return []
+    return value === true ? [`--${name}`] : [`--${name}`, value]
+  }),
 ]
 
 export class NotForSchedule extends Failed {

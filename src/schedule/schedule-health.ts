@@ -18,6 +18,8 @@ export function lastProblem({ started, ended }: LastBackup, stands: PreviousStat
   switch (stands.is) {
     case 'ended':
       if (!ended || ended.exit === 0 || ended.code === 'SKIPPED') return undefined
+      if (ended.code === 'CHECK_FAILED')
+        return { what: 'the last backup lacks a part or a copy', next: 'see which:  dcosctl backup list' }
       return { what: `the last backup failed (${ended.code}, exit ${ended.exit})`, next: seeWhy }
     case 'killed':
       return {

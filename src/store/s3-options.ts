@@ -49,7 +49,8 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
   const { endpoint, credentials, profile, patience = usualPatience } = options
   const client = new sdk.S3Client({
     region: options.region,
-    ...(profile === undefined ? {} : { profile }),
+    // The SDK would warn of a key in the environment beside it, but that is for another store.
+    ...(profile === undefined ? {} : { profile, logger: { debug() {}, info() {}, warn() {}, error() {} } }),
     ...(options.pathStyle === undefined ? {} : { forcePathStyle: options.pathStyle }),
     // Other servers answer 411 or 501 to the SDK's checksums. We rely on our own SHA-256.
     ...(endpoint === undefined

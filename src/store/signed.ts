@@ -51,7 +51,7 @@ export function signedBy(bytes: Uint8Array, text: string | undefined, trusted: r
   return { by: 'trusted', name: signer.name, fingerprint: fingerprint(publicKey) }
 }
 
-const largestSignature = 8 * 1024
+export const largestSignature = 8 * 1024
 
 /**
  * The signature covers the whole backup: the manifest contains the digest of every object.

@@ -3,7 +3,15 @@
 import { refused } from '../base/errors.ts'
 import type { Absent, Holdings, Leads, Optional } from '../cluster/facts.ts'
 import { byRank } from '../cluster/ranks.ts'
-import { genconfScript, hasNone, masterHoldsScript, readGenconf, readMasterHolds } from '../dcos/holdings.ts'
+import {
+  genconfScript,
+  genconfServe,
+  hasNone,
+  masterHoldsScript,
+  noBootstrapHost,
+  readGenconf,
+  readMasterHolds,
+} from '../dcos/holdings.ts'
 import { units } from '../dcos/units.ts'
 import { sayBytes } from '../output/bytes.ts'
 import type { NodeName } from '../plan/types.ts'
@@ -14,7 +22,11 @@ import { leadingMetronome } from './metronome.ts'
 const scriptWithin = 60_000
 
 /** What can't be asked now counts as existing: its backup fails later and says why. */
-export async function surveyHoldings(world: World, leads: ReadonlyMap<NodeName, readonly Leads[]>): Promise<Holdings> {
+export async function surveyHoldings(
+  world: World,
+  leads: ReadonlyMap<NodeName, readonly Leads[]>,
+  whyNoBootstrap?: string,
+): Promise<Holdings> {
   const ranked = byRank([...leads].map(([name, of]) => ({ name, leads: of })))
   const standby = ranked[0]?.name ?? ''
   const leader = ranked.find(({ leads: of }) => of.includes('mesos'))?.name ?? standby
@@ -34,14 +46,15 @@ export async function surveyHoldings(world: World, leads: ReadonlyMap<NodeName, 
   else lacks('overlay state', `${hasNone} (the Mesos master answers 404 to /overlay-master/state)`)
 
   const { bootstrap } = world.file
-  if (!bootstrap) lacks('bootstrap genconf', 'the cluster file names no bootstrap host')
+  if (!bootstrap) lacks('bootstrap genconf', noBootstrapHost)
+  else if (whyNoBootstrap !== undefined) lacks('bootstrap genconf', whyNoBootstrap)
   else {
     const seen = readGenconf(await said(world, bootstrapName, genconfScript, [bootstrap.genconf]))
     if (!seen.isGenconf) throw noGenconf(bootstrap.genconf)
     from.genconf = bootstrapName
     if (!bootstrap.serve && seen.serveBytes > 0) {
       const why = `${sayBytes(seen.serveBytes)} that can be generated again; \`serve: true\` in the cluster file includes it`
-      lacks('bootstrap genconf/serve', why)
+      lacks(genconfServe, why)
     }
   }
   return { from, absent }

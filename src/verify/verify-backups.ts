@@ -16,12 +16,13 @@ import { examineBackups } from '../store/evidence.ts'
 import { WrongIdentity } from '../store/open-object.ts'
 import { isArchived } from '../store/store.ts'
 import type { VerifiedLevel } from '../store/verified.ts'
+import { inEveryStore } from '../world/stores.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { oldestVerifiedFirst } from './verify-all.ts'
 import { type VerifiedOne, type VerifyRequest, verifyOne } from './verify-one.ts'
 import { type Restores, verificationError, verificationJson, verificationText } from './verify-text.ts'
 
-export interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
+interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
   readonly level: 'stored' | 'decoded'
   readonly open: boolean
   readonly drill: boolean
@@ -36,9 +37,26 @@ interface Answer {
   readonly text: string
   readonly json: { readonly store: string } & (
     | OneJson
-    | { readonly backups: readonly OneJson[]; readonly left: number }
+    | { readonly backups: readonly OneJson[]; readonly left: number; readonly archived: readonly string[] }
   )
   readonly ending: DcosctlError | undefined
+}
+
+interface TypedFlags extends Omit<VerifyFlags, 'drillOn' | 'zookeeperHome' | 'record'> {
+  readonly 'drill-on'?: string | undefined
+  readonly 'zookeeper-home'?: string | undefined
+  readonly 'no-record': boolean
+  readonly store?: string | undefined
+}
+
+export function verifyStores(world: World, named: string | undefined, typed: TypedFlags) {
+  const flags = {
+    ...typed,
+    drillOn: typed['drill-on'],
+    zookeeperHome: typed['zookeeper-home'],
+    record: !typed['no-record'],
+  }
+  return inEveryStore(world, typed.store, one => verifyBackups(one, named, flags))
 }
 
 /** Damage is an answer, not an error. @throws DcosctlError USAGE, REFUSED, CHECK_FAILED */

@@ -24,8 +24,7 @@ export const signingFor = (file: ClusterFile, environment: NodeJS.ProcessEnv): S
   openSigning(join(stateFolder(environment), 'signing-key'), `${userInfo().username}@${hostname()}`, file.signers)
 
 /** @throws DcosctlError USAGE if the cluster file has no store */
-export async function openStore(file: ClusterFile): Promise<Store> {
-  const { store } = file
+export async function openStore({ store }: Pick<ClusterFile, 'store'>): Promise<Store> {
   if (!store) {
     throw wrongUsage('The cluster file names no store.', ...howToNameStore)
   }

@@ -1,9 +1,11 @@
 // Which backup is planned where a part of the cluster is away: it is waited for, and then what can be had is taken.
 // @module-tag slow
+
 import { expect, test } from 'vitest'
 import { troubleNotes } from '../../runbooks/backup.ts'
 import { planOfWay } from '../../src/backup/ways.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
+import { SshConnectionLost } from '../../src/ssh/errors.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 
 const options = { store: '/backups', encryption: 'none' as const }
@@ -157,9 +159,24 @@ test('servers that can not be asked are not taken for a lost quorum: the backup 
   })
 })
 
-test('a Marathon that wants a login may well have a leader: its apps are not left out without a word', async () => {
+test('a Marathon that wants a login may well have a leader: the rest is backed up, and the plan says why its apps are not', async () => {
   const fake = fakeWorld({ file })
   for (const name of fake.masters) fake.node(name).faults.marathon = '401'
 
-  await expect(planned(fake)).rejects.toThrow(/no Marathon is known to lead; .*requires a login/)
+  const { objects, absent } = await planned(fake)
+
+  expect(objects).toContain('zookeeper/files.tar')
+  expect(absent).toContain('Marathon groups and info: the service requires a login')
+})
+
+test("a bootstrap host that can't be reached costs only genconf", async () => {
+  const fake = fakeWorld({ file: { ...file, bootstrap: { host: 'boot', genconf: '/genconf' } } })
+  const { hosts } = fake.world
+  const host = (name: string) =>
+    name === 'bootstrap' ? Promise.reject(new SshConnectionLost(name, { what: 'it is off' })) : hosts.host(name)
+
+  const { objects, absent } = await planned({ ...fake, world: { ...fake.world, hosts: { ...hosts, host } } })
+
+  expect(objects).toContain('marathon/groups.json')
+  expect(absent).toContainEqual(expect.stringMatching(/^bootstrap genconf: .*it is off/))
 })

@@ -124,7 +124,7 @@ describe(title, unless(why), () => {
     await lab.fault('power-on', down)
     await untilWell(operator)
 
-    expect(taken).toEqual({ exit: 0, stdout: '', stderr: '' })
+    expect(taken).toEqual({ exit: 3, stdout: '', stderr: expect.stringContaining(`lacks files of ${down}`) })
     expect(zookeeperOf(manifest)).toMatchObject({ committed: 'yes' })
     expect(manifest.absent).toContainEqual({
       what: `files of ${down}`,
@@ -142,9 +142,9 @@ describe(title, unless(why), () => {
     const taken = await operator.dcosctl(['backup'])
 
     expect(taken).toMatchObject({
-      exit: 0,
+      exit: 3,
       stdout: '',
-      stderr: expect.stringContaining('Not included: Mesos registry'),
+      stderr: expect.stringContaining('lacks Mesos registry'),
     })
     const manifest = await newest()
     expect(zookeeperOf(manifest)).toMatchObject({ atRest: true, committed: 'yes, in the logs of 3 of 3 masters' })
@@ -160,7 +160,7 @@ describe(title, unless(why), () => {
     const taken = await operator.dcosctl(['backup', ...accepted])
 
     expect(refused).toMatchObject({ exit: 10, stderr: expect.stringContaining('1 of 3 masters can be reached') })
-    expect(taken).toMatchObject({ exit: 0, stdout: '', stderr: expect.stringContaining('is incomplete') })
+    expect(taken).toMatchObject({ exit: 3, stdout: '', stderr: expect.stringContaining('lacks files of m1') })
     const committed = 'not known: in the logs of 1 of 3 masters, and 2 make a majority'
     expect(zookeeperOf(await newest())).toMatchObject({ from: 'm3', committed })
   })

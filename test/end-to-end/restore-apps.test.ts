@@ -64,7 +64,7 @@ describe('apps and jobs from a backup', unless(why), () => {
     ).not.toContain('etcd')
   })
 
-  test('what a cluster lacks is said by the plan; a dump that is there and empty fails the backup, and nothing is left', async () => {
+  test('what a cluster lacks is said by the plan; a dump that is there and empty is left out, with exit 3', async () => {
     await onMasters('mv /opt/mesosphere/bin/dcos-etcdctl /root/')
     const planned = await operator.dcosctl(['backup', '--plan'])
     await onMasters('mv /root/dcos-etcdctl /opt/mesosphere/bin/')
@@ -73,10 +73,10 @@ describe('apps and jobs from a backup', unless(why), () => {
     await Promise.all(mastersOf(lab).map(node => lab.fault('iam-dump-empty', node, 'off')))
 
     expect(planned.stdout).toContain('not included: etcd: this cluster has none (there is no dcos-etcdctl)')
-    expect(failed).toMatchObject({ exit: 4, stderr: expect.stringContaining('the dump of the IAM database is empty') })
+    expect(failed).toMatchObject({ exit: 3, stderr: expect.stringContaining('the dump of the IAM database is empty') })
     const left = readdirSync(join(folder, 'store', 'lab'), { recursive: true, withFileTypes: true })
     expect(
-      left.filter(file => file.isFile() && !file.parentPath.includes(backup) && !file.parentPath.endsWith('/verified')),
+      left.filter(file => file.isFile() && !file.parentPath.includes(backup) && file.parentPath.endsWith('/iam')),
     ).toEqual([])
   })
 

@@ -48,6 +48,12 @@ export const exceptions: readonly Exception[] = [
     word: 'mistyped age recipient',
     reason: 'They were accepted, and every backup failed with them, often at night.',
   },
+  {
+    releases: ['1bc8f62', 'f30737d7', 'b3218cff'],
+    what: 'the exit code of incomplete backups',
+    word: 'exits with 3',
+    reason: 'With exit 0, nobody learned that a part was missing until it was needed.',
+  },
 ]
 
 /** `found` begins with the command and the place. */

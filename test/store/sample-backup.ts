@@ -19,7 +19,7 @@ export const circumstances: Circumstances = {
   finished: '2026-11-20T02:00:09.120Z',
   host: 'control-1',
   way: 'files',
-  absent: [{ what: 'etcd', why: 'DC/OS 2.0 has none' }],
+  absent: [{ what: 'etcd', why: 'this cluster has none' }],
 }
 
 export function freshStore(): Store {

@@ -53,30 +53,7 @@ Without flags, the settings under \`schedule\` in the cluster file apply. Files 
 
   async run() {
     const { flags } = await this.parse(BackupSchedule)
-    const { clusterFilePlaces, loadClusterFile } = await import('../../../src/config/load.ts')
-    const { accountOf } = await import('../../../src/schedule/account.ts')
-    const { installSchedule, schedulePreview } = await import('../../../src/schedule/install.ts')
-    const { makeSchedule } = await import('../../../src/schedule/make.ts')
-    const { nextRuns } = await import('../../../src/formats/cron-expression.ts')
-    const environment = process.env
-    const places = clusterFilePlaces(flags.config, environment, process.cwd())
-    const { file, path, warnings } = await loadClusterFile(places)
-    warnings.forEach(this.tell)
-    const account = await accountOf(flags.user, environment)
-    const made = makeSchedule(flags, account, { file, configPath: path, root: this.config.root, environment })
-    const next = nextRuns(made.schedule.expression, 3, new Date()).map(moment => moment.toISOString())
-    const { files } = made
-    if (flags.plan) {
-      this.answer(schedulePreview(made))
-      return { status: 'planned', files, next }
-    }
-    const status = await installSchedule(made, account, { confirm: flags.confirm, show: this.tell })
-    const paths = files.map(each => each.path).join(', ')
-    this.answer(
-      status === 'installed'
-        ? `Installed ${paths}. Check it with:  dcosctl backup schedule show`
-        : `Already installed: ${paths}.`,
-    )
-    return { status, files, next }
+    const { setUpSchedule } = await import('../../../src/schedule/set-up.ts')
+    return this.report(await setUpSchedule(flags, this.config.root, this.tell))
   }
 }

@@ -1,45 +1,79 @@
 // Takes a backup as cron and people ask for it: waits for its turn, and notifies everyone of the end.
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { planBackup } from '../../backup/plan.ts'
 import { prepareSignature } from '../../backup/signature-notes.ts'
 import type { WayFlags } from '../../backup/ways.ts'
-import type { DcosctlError } from '../../base/errors.ts'
+import { because, type DcosctlError } from '../../base/errors.ts'
+import type { Report } from '../../cli/base-command.ts'
+import { clusterFilePlaces, loadClusterFile } from '../../config/load.ts'
 import type { ClusterFile } from '../../config/schema.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { planJson } from '../../plan/plan-json.ts'
+import { planText } from '../../plan/text.ts'
 import { abandonCrashedBackups } from '../../runs/abandon-crashed-backups.ts'
 import type { RunFlags, RunResult } from '../../runs/drive.ts'
+import { type RunEnding, reportRun } from '../../runs/report.ts'
 import { retryIfLockWasLost } from '../../runs/retry-lost-lock.ts'
 import { startRun } from '../../runs/start.ts'
 import { refuseWhileBusyIn, whenNotBusy } from '../../runs/when-not-busy.ts'
 import { listBackups } from '../../store/backups.ts'
-import { type NightFlags, startsAfter, whenBusy } from './options.ts'
+import type { ConfigFlag } from '../../world/open-store.ts'
+import { copyNames, inStore, storeNames } from '../../world/stores.ts'
+import type { World } from '../../world/world.ts'
+import { isQuietRun, type NightFlags, startsAfter, whenBusy } from './options.ts'
 import { refuseWhatNeedsAPerson } from './unattended.ts'
 import { type Watching, withNotifications } from './watch.ts'
 
-interface BackupFlags extends WayFlags, NightFlags, RunFlags {
+interface BackupFlags extends WayFlags, NightFlags, RunFlags, ConfigFlag {
   readonly unattended: boolean
+  readonly plan: boolean
 }
 
-/** Also tries what an unattended backup needs: its keys and the store. */
-export async function planOnly(
-  file: ClusterFile,
+/** Answers `dcosctl backup`. @param keepNumbers runs after an unattended one */
+export async function backUpAsAsked(
   flags: BackupFlags,
-  environment: NodeJS.ProcessEnv,
-): Promise<DcosPlan> {
+  complain: (line: string) => void,
+  keepNumbers: (world: World) => Promise<void>,
+): Promise<Report<RunEnding | ReturnType<typeof planJson>>> {
+  const environment = process.env
+  const { file, path, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, environment, process.cwd()))
+  // Every other command says them: they are no reason for a mail at night.
+  if (!flags.unattended) warnings.forEach(complain)
+  if (flags.plan) {
+    const plan = await planOnly(file, flags, environment)
+    return { text: planText(plan), json: planJson(plan), ending: undefined }
+  }
+  const quiet = isQuietRun(flags)
+  const watching = { file, configPath: path, environment, skipBeside: flags.unattended, complain }
+  const { left: result, ending } = await backUpAndNotify(watching, { ...flags, quiet })
+  // The backup is in the store, and everybody was notified: what fails here costs only the numbers.
+  if (flags.unattended)
+    await withWorldOf(file, keepNumbers).catch(error =>
+      complain(`The numbers for dcosctl check --since could not be saved: ${because(error)}.`),
+    )
+  const { text, json } = reportRun(result)
+  const copied = copyNames({ file }).map(name => `Copied to ${name}.`)
+  return { text: quiet ? '' : [text, ...copied].join('\n'), json, ending }
+}
+
+/** Also tries what an unattended backup needs: its keys and the stores. */
+async function planOnly(file: ClusterFile, flags: BackupFlags, environment: NodeJS.ProcessEnv): Promise<DcosPlan> {
   // A schedule is tried with its own flags: wrong ones are refused now, not at night.
   whenBusy(flags)
   startsAfter(flags, file.cluster.id)
   if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
   return withWorldOf(file, async world => {
     const plan = await planBackup(world, flags)
-    if (flags.unattended) await listBackups(await world.store(), file.cluster)
-    return plan
+    if (flags.unattended)
+      for (const name of storeNames(world)) await listBackups(await inStore(world, name).store(), file.cluster)
+    return { ...plan, notes: [...plan.notes, ...copyNames(world).map(name => `Afterwards it is copied to ${name}.`)] }
   })
 }
 
 /** @throws the error of a backup that never began */
-export async function backUpAndNotify(
+async function backUpAndNotify(
   watching: Watching,
   flags: BackupFlags,
 ): Promise<{ readonly left: RunResult; readonly ending: DcosctlError | undefined }> {

@@ -1,6 +1,8 @@
 // Parses the flags of automatic backups.
+
 import { hostname } from 'node:os'
 import { durationOf } from '../../config/duration-flag.ts'
+import type { RunFlags } from '../../runs/drive.ts'
 import type { WhenBusy } from '../../runs/when-not-busy.ts'
 import { stagger } from '../stagger.ts'
 
@@ -22,3 +24,7 @@ export function startsAfter(flags: NightFlags, clusterId: string): number {
   const within = flags['start-within']
   return within === undefined ? 0 : stagger(clusterId, hostname(), durationOf('start-within', within))
 }
+
+/** Without a terminal, as in cron, only failures are printed. */
+export const isQuietRun = ({ quiet, progress }: RunFlags): boolean =>
+  quiet || (progress === undefined && process.stderr.isTTY !== true)

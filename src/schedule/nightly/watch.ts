@@ -1,4 +1,5 @@
 // Records how a backup ends and sends the notifications.
+
 import { hostname } from 'node:os'
 import { sayLogs } from '../../backup/restorable-text.ts'
 import { because, codeBefore, DcosctlError, exitCodes } from '../../base/errors.ts'
@@ -17,6 +18,7 @@ import type { Manifest } from '../../store/manifest.ts'
 import { goodOf, type Newest, newestGood, sayNewest } from './newest-good.ts'
 import { processMark, refuseBesidePrevious } from './previous-backup.ts'
 import { type LastBackup, lastBackupPath, readLastBackup, writeLastBackup } from './record.ts'
+import { copyAndReview } from './shortfall.ts'
 
 export interface Watching {
   readonly file: ClusterFile
@@ -29,7 +31,7 @@ export interface Watching {
   readonly complain: (line: string) => void
 }
 
-/** `ending` is undefined if there is a new backup. */
+/** `ending` is undefined if there is a new backup that lacks nothing, in every store. */
 export type Watched =
   | { readonly left: RunResult; readonly ending: DcosctlError | undefined }
   | { readonly left: undefined; readonly ending: Error }
@@ -79,11 +81,17 @@ export async function withNotifications(
     const taken = manifest && goodOf(manifest)
     const flaws = manifest ? sayLogs(manifest) : []
     for (const flaw of flaws) complain(flaw)
+    const shortfall = left && !thrown ? await copyAndReview(file, environment, manifest) : undefined
     const newest: Newest = taken ? { good: taken, where: '', passedOver: [] } : await newestGood(file, environment)
     const aged = (ending: DcosctlError) => withAge(ending, watching, sayNewest(newest, lastSuccess, new Date()))
     const isThere = left !== undefined && 'good' in newest && newest.good?.backup === left.run
     const told: Watched = left
-      ? { left, ending: came.ending && aged(isThere ? endingWithBackup(left, came.ending) : came.ending) }
+      ? {
+          left,
+          ending: came.ending
+            ? aged(isThere ? endingWithBackup(left, came.ending) : came.ending)
+            : shortfall && withAge(shortfall, watching),
+        }
       : { left, ending: thrown instanceof DcosctlError && thrown.code !== 'SKIPPED' ? aged(thrown) : came.ending }
     const night = endedAs(begun, told.ending, 'good' in newest ? newest.good : undefined, flaws)
     const success = (isThere ? newest.good : undefined) ?? lastSuccess
@@ -136,10 +144,10 @@ async function manifestOf(file: ClusterFile, run: string): Promise<Manifest | un
 }
 
 /** Adds the age of the newest good backup, for readers on another machine. */
-function withAge(ending: DcosctlError, { configPath, file }: Watching, newest: string): DcosctlError {
+function withAge(ending: DcosctlError, { configPath, file }: Watching, ...newest: readonly string[]): DcosctlError {
   const { code, message, state, next } = ending
   const where = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`
-  const told = [...(state?.split('\n') ?? []), newest, where]
+  const told = [...(state?.split('\n') ?? []), ...newest, where]
   return new DcosctlError(code, { what: message.split('\n'), state: told, next, cause: ending.cause })
 }
 

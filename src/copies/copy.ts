@@ -1,0 +1,155 @@
+// Copies backups to the other stores: a new one, or all that they lack.
+import { because, DcosctlError, remedyOf, wrongUsage } from '../base/errors.ts'
+import type { Report } from '../cli/base-command.ts'
+import { mainStore } from '../config/schema.ts'
+import { progressLine } from '../output/progress-line.ts'
+import { copyBackup } from '../store/copy-backup.ts'
+import { type ExaminedBackups, examineBackups } from '../store/evidence.ts'
+import type { Manifest } from '../store/manifest.ts'
+import { whyUnreliable } from '../store/reliable.ts'
+import { StoreError } from '../store/store.ts'
+import { copyNames, inStore, storeNames } from '../world/stores.ts'
+import type { World } from '../world/world.ts'
+import { missingBackups } from './missing.ts'
+
+export interface CopyResult {
+  /** The name of a store. */
+  readonly to: string
+  /** Missing if that store can't be listed. */
+  readonly backup?: string
+  readonly status: 'planned' | 'copied' | 'failed'
+  readonly why?: string
+  readonly remedy?: string | undefined
+}
+
+/** From the main store to every other one. */
+export async function copyNewBackup(world: World, manifest: Manifest): Promise<readonly CopyResult[]> {
+  const results: CopyResult[] = []
+  for (const to of copyNames(world)) results.push(...(await copyInTurn(world, mainStore, to, [manifest])))
+  return results
+}
+
+interface CopyFlags {
+  readonly from: string
+  readonly plan: boolean
+  readonly quiet: boolean
+}
+
+/** Answers `backup copy`. @throws DcosctlError USAGE; StoreError if the source can't be listed */
+export async function copyMissing(
+  world: World,
+  flags: CopyFlags,
+): Promise<Report<{ readonly from: string; readonly backups: readonly CopyResult[] }>> {
+  const { from, plan, quiet } = flags
+  if (copyNames(world).length === 0)
+    throw wrongUsage(
+      'The cluster file names no second store.',
+      'add one:  copies: { offsite: { directory: /mnt/offsite } }',
+    )
+  const source = await backupsInStore(world, from)
+  const results: CopyResult[] = []
+  for (const to of storeNames(world).filter(name => name !== from))
+    results.push(...(await fill(world, source, to, flags).catch(error => [failure(to, error)])))
+
+  const lines = [
+    ...results.flatMap(({ status, backup, to }) =>
+      status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
+    ),
+    ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
+    ...[...unreliableIn(source)].map(([backup, why]) => `${backup} is not copied: ${why}.`),
+  ]
+  const { what, next } = sayFailedCopies(results)
+  const again = `then try again:  dcosctl backup copy${from === mainStore ? '' : ` --from ${from}`}`
+  const ending =
+    what.length === 0
+      ? undefined
+      : new DcosctlError('FAILED', { what, state: 'No backup was changed or deleted.', next: [...next, again] })
+  return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, ending }
+}
+
+/** @throws StoreError */
+export const backupsInStore = async (world: World, name: string | undefined): Promise<ExaminedBackups> =>
+  examineBackups(await inStore(world, name).store(), world.file.cluster, await world.signing.trusted())
+
+/** Why, by name. */
+const unreliableIn = ({ examined, damaged }: ExaminedBackups): ReadonlyMap<string, string> =>
+  new Map([
+    ...damaged.map(({ backup }) => [backup, 'damaged'] as const),
+    ...examined.flatMap(one => {
+      const unreliable = whyUnreliable(one, new Date())
+      return unreliable ? [[one.backup, unreliable.brief] as const] : []
+    }),
+  ])
+
+async function fill(
+  world: World,
+  source: ExaminedBackups,
+  to: string,
+  { from, plan }: CopyFlags,
+): Promise<readonly CopyResult[]> {
+  const target = await backupsInStore(world, to)
+  const missing = missingBackups(source, target, world.file.retention, new Date())
+  // Only a person may remove what can't be verified.
+  const inTheWay = unreliableIn(target)
+  const blocked = missing
+    .filter(({ backup }) => inTheWay.has(backup))
+    .map(
+      ({ backup }): CopyResult => ({
+        to,
+        backup,
+        status: 'failed',
+        why: `the one that is there is ${inTheWay.get(backup)}`,
+        remedy: `remove it:  dcosctl backup remove ${backup} --store ${to} --reason '…'`,
+      }),
+    )
+  const free = missing.filter(({ backup }) => !inTheWay.has(backup))
+  if (plan) return [...blocked, ...free.map(({ backup }): CopyResult => ({ to, backup, status: 'planned' }))]
+  return [...blocked, ...(await copyInTurn(world, from, to, free))]
+}
+
+/** Goes on after a backup that is damaged, but not after a store that fails. */
+async function copyInTurn(
+  world: World,
+  from: string,
+  to: string,
+  manifests: readonly Manifest[],
+): Promise<readonly CopyResult[]> {
+  const results: CopyResult[] = []
+  const line = progressLine(process.stderr)
+  for (const manifest of manifests) {
+    const { backup } = manifest
+    line.show(`Copying ${backup} to ${to} (${results.length + 1} of ${manifests.length})`)
+    try {
+      const stores = { from: await inStore(world, from).store(), to: await inStore(world, to).store() }
+      await copyBackup({ ...stores, cluster: world.file.cluster, trusted: await world.signing.trusted() }, manifest)
+      results.push({ to, backup, status: 'copied' })
+    } catch (error) {
+      const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
+      const look = isOfThisBackup ? `see what is wrong:  dcosctl backup verify ${backup}` : undefined
+      results.push({ ...failure(to, error, look), backup })
+      if (!isOfThisBackup) break
+    }
+  }
+  line.close()
+  return results
+}
+
+const failure = (to: string, error: unknown, otherwise?: string): CopyResult => ({
+  to,
+  status: 'failed',
+  why: because(error),
+  remedy: remedyOf(error) ?? otherwise,
+})
+
+export function sayFailedCopies(results: readonly CopyResult[]): {
+  readonly what: readonly string[]
+  readonly next: readonly string[]
+} {
+  const failed = results.filter(({ status }) => status === 'failed')
+  return {
+    what: failed.map(
+      ({ backup, to, why }) => `${backup ? `${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
+    ),
+    next: [...new Set(failed.flatMap(({ remedy }) => remedy ?? []))],
+  }
+}

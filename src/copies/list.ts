@@ -1,0 +1,75 @@
+// Answers `backup list`: the backups of one store, and how the other stores differ.
+import { gapsOf } from '../backup/gaps.ts'
+import { backupTable } from '../backup/report.ts'
+import { everyRestorable } from '../backup/restorable.ts'
+import { versionsOfMasters } from '../backup/versions-of-masters.ts'
+import { because } from '../base/errors.ts'
+import { listSome } from '../cluster/list-some.ts'
+import { mainStore } from '../config/schema.ts'
+import { textColumns, wrap } from '../plan/wrap.ts'
+import { adviceFor, copyNames, inStore, withOtherStores } from '../world/stores.ts'
+import type { World } from '../world/world.ts'
+import { backupsInStore } from './copy.ts'
+import { missingBackups } from './missing.ts'
+
+type CopyState =
+  | {
+      readonly name: string
+      readonly backups: number
+      readonly missing: readonly string[]
+      readonly onlyThere: readonly string[]
+    }
+  | { readonly name: string; readonly unknown: string }
+
+/** @param only asks no other store. @throws StoreError, DcosctlError */
+export async function backupList(world: World, only: string | undefined) {
+  const { where } = await inStore(world, only).store()
+  const [backups, running, ...others] = await Promise.all([
+    backupsInStore(world, only).catch(error => Promise.reject(withOtherStores(world, only, error))),
+    versionsOfMasters(world.file),
+    ...(only === undefined ? copyNames(world) : []).map(async name => ({
+      name,
+      found: await backupsInStore(world, name).catch(because),
+    })),
+  ])
+  const now = new Date()
+  const copies = others.map(({ name, found }): CopyState => {
+    if (typeof found === 'string') return { name, unknown: found }
+    const missing = missingBackups(backups, found, world.file.retention, now).map(({ backup }) => backup)
+    const onlyThere = missingBackups(found, backups, world.file.retention, now).map(({ backup }) => backup)
+    return { name, backups: found.whole.length, missing, onlyThere }
+  })
+  const { examined, ...shown } = backups
+  const json = {
+    store: where,
+    ...shown,
+    verified: examined.flatMap(({ verified }) => verified ?? []),
+    signatures: examined.map(({ backup, signed }) => ({ backup, ...signed })),
+    restorable: examined.map(({ backup, manifest }) => ({
+      backup,
+      restores: everyRestorable(manifest, running),
+      lacks: gapsOf(manifest),
+    })),
+    copies,
+  }
+  const text = [adviceFor(only, backupTable(backups, running, now)), ...copies.flatMap(sayCopy)].join('\n')
+  return { text, json, ending: undefined }
+}
+
+function sayCopy(copy: CopyState): readonly string[] {
+  const lines = (text: string) => wrap(text, textColumns, '  ')
+  if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
+  const { name, backups, missing, onlyThere } = copy
+  const lacks = (store: string, names: readonly string[], flags: string) =>
+    names.length === 0
+      ? []
+      : [
+          ...lines(`Store ${store} lacks a good copy of ${listSome(names)}`),
+          `  fill the gap:  dcosctl backup copy${flags}`,
+        ]
+  return [
+    `Backups in store ${name}: ${backups}`,
+    ...lacks(name, missing, ''),
+    ...lacks(mainStore, onlyThere, ` --from ${name}`),
+  ]
+}

@@ -1,0 +1,36 @@
+// Prunes as cron and people ask for it: every store by the same rules, each in a run of its own.
+import type { Report } from '../../cli/base-command.ts'
+import { planJson } from '../../plan/plan-json.ts'
+import { type PrunePlan, planPrune, pruneTable } from '../../prune/plan.ts'
+import type { RunFlags } from '../../runs/drive.ts'
+import type { RunEnding } from '../../runs/report.ts'
+import { inEveryStore } from '../../world/stores.ts'
+import type { World } from '../../world/world.ts'
+import { isQuietRun } from './options.ts'
+
+interface PruneFlags extends RunFlags {
+  readonly plan: boolean
+  readonly store?: string | undefined
+}
+
+interface Planned extends Pick<PrunePlan, 'decisions'> {
+  readonly plan: ReturnType<typeof planJson>
+  /** As 0.2.0 and older called them. */
+  readonly fates: PrunePlan['decisions']
+}
+
+export const pruneStores = (world: World, flags: PruneFlags) =>
+  inEveryStore(world, flags.store, one => pruneStore(one, flags))
+
+async function pruneStore(world: World, flags: PruneFlags): Promise<Report<Planned | RunEnding>> {
+  const now = new Date()
+  const { plan, decisions } = await planPrune(world, now)
+  const quiet = isQuietRun(flags)
+  if (flags.plan || plan.stages.length === 0) {
+    const text = flags.plan || !quiet ? pruneTable({ plan, decisions }, now) : ''
+    return { text, json: { plan: planJson(plan), decisions, fates: decisions }, ending: undefined }
+  }
+  const { startRun } = await import('../../runs/start.ts')
+  const { reportRun } = await import('../../runs/report.ts')
+  return { ...reportRun(await startRun(world, plan, { ...flags, quiet })), ...(quiet && { text: '' }) }
+}

@@ -1,0 +1,141 @@
+// Backups in two stores: copied, listed and pruned, while either store fails or lies.
+// @module-tag slow
+
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { brokenRules } from '../../src/config/rules.ts'
+import { copyMissing } from '../../src/copies/copy.ts'
+import { backupList } from '../../src/copies/list.ts'
+import { pruneStores } from '../../src/schedule/nightly/prune.ts'
+import { listBackups } from '../../src/store/backups.ts'
+import { once } from '../../src/store/bytes.ts'
+import { copyBackup } from '../../src/store/copy-backup.ts'
+import type { Store } from '../../src/store/store.ts'
+import { verifyStores } from '../../src/verify/verify-backups.ts'
+import { fakeWorld } from '../fake-world.ts'
+import { signingInTests } from '../signing.ts'
+import { keys } from '../store/conformance.ts'
+import { backupAt, takeBackupAt } from '../store/history.ts'
+import { cluster, freshStore, writeSample } from '../store/sample-backup.ts'
+
+const days = ['2026-11-20T02', '2026-11-21T02', '2026-11-22T02']
+const [first = '', second = '', third = ''] = days.map(backupAt)
+
+async function twoStores(last = 3) {
+  const [main, offsite] = [freshStore(), freshStore()]
+  const masters = [{ name: 'm1', address: '127.0.0.1', port: 1 }]
+  const file = { masters, copies: { offsite: { directory: offsite.where } }, retention: { keep: { last } } }
+  const { world } = fakeWorld({ store: main, file })
+  for (const day of days) await takeBackupAt(main, world.file.cluster, day)
+  const copy = (flags = {}) => copyMissing(world, { from: 'main', plan: false, quiet: false, ...flags })
+  const names = async (store: Store) => (await listBackups(store, world.file.cluster)).whole.map(({ backup }) => backup)
+  return { main, offsite, world, copy, names }
+}
+
+const contents = async (store: Store) =>
+  (await keys(store, '')).map(key => [key, readFileSync(join(store.where, key), 'hex')])
+const damage = (store: Store, backup: string) =>
+  writeFileSync(join(store.where, 'orchard', backup, 'mesos/state.json.zst'), 'x')
+
+test('the list names what the second store lacks; copy brings the same bytes there, once', async () => {
+  const { main, offsite, world, copy } = await twoStores()
+  expect((await backupList(world, undefined)).json.copies).toMatchObject([{ missing: [third, second, first] }])
+  expect((await copy({ plan: true })).text).toContain(`Would copy ${third} to offsite.`)
+  expect(await contents(offsite)).toEqual([])
+
+  await copy()
+
+  expect(await contents(offsite)).toEqual(await contents(main))
+  expect((await copy()).text).toBe('There is nothing to copy from main.')
+})
+
+test('neither expired backups nor unsigned ones are copied', async () => {
+  const { main, offsite, world, copy, names } = await twoStores(2)
+  const unsigned = await takeBackupAt(main, world.file.cluster, '2026-11-23T02', { signedBy: 'nobody' })
+
+  expect((await copy()).text).toContain(`${unsigned} is not copied: not signed.`)
+  expect(await names(offsite)).toEqual([second, third])
+})
+
+test('damage does not spread, and does not hold up other backups', async () => {
+  const { main, offsite, copy, names } = await twoStores()
+  damage(main, third)
+
+  expect((await copy()).ending).toMatchObject({ exitCode: 4, message: expect.stringContaining('is damaged') })
+  expect(await names(offsite)).toEqual([first, second])
+  expect(await keys(offsite, `orchard/${third}`)).toEqual([])
+})
+
+test('verify finds a damaged copy, and advice leaves the good one alone', async () => {
+  const { offsite, world, copy } = await twoStores()
+  await copy()
+  damage(offsite, third)
+
+  const { ending } = await verifyStores(world, undefined, {
+    level: 'stored',
+    open: false,
+    drill: false,
+    all: false,
+    'no-record': false,
+  })
+
+  expect(ending).toMatchObject({
+    exitCode: 3,
+    message: expect.stringMatching(/^Store offsite: /),
+    state: expect.stringContaining('Store main: Succeeded.'),
+  })
+  expect((await copy()).ending?.next[0]).toContain(`backup remove ${third} --store offsite`)
+})
+
+test('an emptied main store costs the second one nothing, and is filled from it', async () => {
+  const { main, offsite, world, copy } = await twoStores()
+  await copy()
+  await main.delete(await keys(main, ''))
+
+  expect((await pruneStores(world, { plan: true })).text).toContain('0 of 3 will be deleted')
+  expect((await backupList(world, undefined)).text).toContain('dcosctl backup copy --from offsite')
+  await copy({ from: 'offsite' })
+  expect(await contents(main)).toEqual(await contents(offsite))
+})
+
+test('a store that is gone is unknown, not empty, and the other one still answers', async () => {
+  const [one, other] = [await twoStores(), await twoStores()]
+  rmSync(one.offsite.where, { recursive: true })
+  await other.copy()
+  rmSync(other.main.where, { recursive: true })
+
+  expect((await backupList(one.world, undefined)).text).toContain("Store offsite can't be read")
+  await expect(backupList(other.world, undefined)).rejects.toMatchObject({
+    next: expect.arrayContaining([expect.stringContaining('--store offsite')]),
+  })
+  expect((await backupList(other.world, 'offsite')).json.whole).toHaveLength(3)
+  await expect(backupList(other.world, 'constructor')).rejects.toMatchObject({ code: 'USAGE' })
+})
+
+test.for([0, 1, 2, 3, 4])('if write %i is spoilt there is no copy, and two at once then finish it', async spoilt => {
+  const [from, to] = [freshStore(), freshStore()]
+  const { manifest } = await writeSample(from)
+  const route = { from, to, cluster, trusted: await signingInTests.trusted() }
+  let writes = 0
+  const put: Store['put'] = async (key, body) => {
+    const stored = await to.put(key, body)
+    if (writes++ === spoilt) await to.put(key, once(Buffer.from('x')))
+    return stored
+  }
+
+  await expect(copyBackup({ ...route, to: { ...to, put } }, manifest)).rejects.toThrow('does not read back')
+  expect((await listBackups(to, cluster)).whole).toEqual([])
+  await Promise.all([copyBackup(route, manifest), copyBackup(route, manifest)])
+  expect(await contents(to)).toEqual(await contents(from))
+})
+
+test.for([
+  [{ again: { directory: '/srv/backups/' } }, 'is the same place as store'],
+  [{ main: { directory: '/mnt' } }, 'is the name of `store`'],
+  [{ cold: { s3: { bucket: 'cold', storageClass: 'DEEP_ARCHIVE' } } }, "can't be read back"],
+] as const)('copies: %j %s', ([copies, says]) => {
+  const { file } = fakeWorld({ file: { store: { directory: '/srv/backups' }, encryption: 'none', copies } }).world
+
+  expect(brokenRules(file)).toMatchObject([{ says: expect.stringContaining(says) }])
+})
