@@ -34,7 +34,7 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
     const { wrongUsage } = await import('../../src/base/errors.ts')
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const wanted = { reason: flags.reason, identity: flags.identity }
-    if ((args.backup === undefined) !== flags.all)
+    if ((args.backup === undefined) !== Boolean(flags.all))
       throw wrongUsage('Name one backup, or use --all.', 'see them all:  dcosctl backup list')
     const { inStore } = await import('../../src/world/stores.ts')
     return withWorld(flags, async opened => {
