@@ -16,7 +16,7 @@ ${exitList({ FAILED: 'pruning did not finish; run it again to continue' })}`
     '<%= config.bin %> backup prune',
     {
       description: 'Prune after each nightly backup (a line for crontab):',
-      command: '0 2 * * *  <%= config.bin %> backup --quiet; <%= config.bin %> backup prune --quiet',
+      command: '0 2 * * *  <%= config.bin %> backup --quiet ; <%= config.bin %> backup prune --quiet',
     },
   ]
   static override flags = {

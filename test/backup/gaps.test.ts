@@ -42,7 +42,7 @@ test('a gap ends the backup with 3, and prints a cron line that still prunes', a
     exitCode: 3,
     message: 'Backup 2026-11-11T020000Z-7f3a lacks marathon-groups: it is down.',
     state: expect.stringContaining('nothing is pruned'),
-    next: expect.arrayContaining([expect.stringContaining('backup --quiet; dcosctl backup prune')]),
+    next: expect.arrayContaining([expect.stringContaining('backup --quiet ; dcosctl backup prune')]),
   })
 })
 

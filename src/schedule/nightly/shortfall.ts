@@ -35,5 +35,5 @@ const shortfall = ({ retention }: ClusterFile, what: readonly string[], next: re
   new DcosctlError('CHECK_FAILED', {
     what,
     state: `The backup is kept.${retention ? ' If your cron line prunes after &&, nothing is pruned now.' : ''}`,
-    next: [...next, ...(retention ? ['in cron, write:  dcosctl backup --quiet; dcosctl backup prune --quiet'] : [])],
+    next: [...next, ...(retention ? ['in cron, write:  dcosctl backup --quiet ; dcosctl backup prune --quiet'] : [])],
   })

@@ -272,6 +272,7 @@
   .do: '"take-backup"'
   .encryption: '"none" | array'
   .encryption[]: string
+  .mayLack: boolean
   .objects: array
   .objects[]: object
   .objects[].from: string
@@ -825,6 +826,12 @@
   .cluster: object
   .cluster.id: string
   .cluster.name: string
+  .estimates: array
+  .estimates[]: object
+  .estimates[].each: number
+  .estimates[].nodes: number
+  .estimates[].of: string
+  .estimates[].run: string
   .format: number
   .kind: '"changing" | "reading"'
   .lock: '"changing" | "changing-without-zookeeper" | "none" | "reading" | "reading-without-zookeeper"'
@@ -838,6 +845,7 @@
   .madeFrom.node: null | string
   .madeFrom.only: string
   .madeFrom.scriptUrl: string
+  .madeFrom.store: string
   .notes: array
   .notes[]: string
   .onFailure: '"end" | "pause"'
@@ -875,8 +883,7 @@
   .title: string
 <step>:
   .: object
-  .action:
-    <action activate-agent> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> |
+  .action: <action activate-agent> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> |
     <action destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action free-disk> | <action
     lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action mark-agent-gone> | <action
     put-app> | <action put-job> | <action remove-app> | <action remove-backup> | <action remove-job> | <action
@@ -945,6 +952,16 @@ backup:
   .run: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+backup copy:
+  .: object
+  .backups: array
+  .backups[]: object
+  .backups[].backup: string
+  .backups[].remedy: string
+  .backups[].status: '"copied" | "failed" | "planned"'
+  .backups[].to: string
+  .backups[].why: string
+  .from: string
 backup diff:
   .: object
   .after: object
@@ -979,6 +996,18 @@ backup diff:
   .path: string
 backup list:
   .: object
+  .archived: array
+  .archived[]: object
+  .archived[].backup: string
+  .copies: array
+  .copies[]: object
+  .copies[].backups: number
+  .copies[].missing: array
+  .copies[].missing[]: string
+  .copies[].name: string
+  .copies[].onlyThere: array
+  .copies[].onlyThere[]: string
+  .copies[].unknown: string
   .damaged: array
   .damaged[]: object
   .damaged[].backup: string
@@ -995,6 +1024,10 @@ backup list:
   .restorable: array
   .restorable[]: object
   .restorable[].backup: string
+  .restorable[].lacks: array
+  .restorable[].lacks[]: object
+  .restorable[].lacks[].what: string
+  .restorable[].lacks[].why: string
   .restorable[].restores: array
   .restorable[].restores[]: object
   .restorable[].restores[].but: string
@@ -1041,6 +1074,32 @@ backup notify:
   .deliveries[].trouble: string
 backup prune:
   .: object
+  .copies: array
+  .copies[]: object
+  .copies[].decisions: array
+  .copies[].decisions[]: object
+  .copies[].decisions[].backup: string
+  .copies[].decisions[].because: string
+  .copies[].decisions[].isKept: boolean
+  .copies[].error: object
+  .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+  .copies[].error.exit: number
+  .copies[].error.next: array
+  .copies[].error.next[]: string
+  .copies[].error.state: string
+  .copies[].error.was: string
+  .copies[].error.what: string
+  .copies[].fates: array
+  .copies[].fates[]: object
+  .copies[].fates[].backup: string
+  .copies[].fates[].because: string
+  .copies[].fates[].isKept: boolean
+  .copies[].name: string
+  .copies[].plan: <plan>
+  .copies[].run: string
+  .copies[].status: '"abandoned" | "failed" | "finished" | "paused"'
+  .copies[].stop: <stop>
   .decisions: array
   .decisions[]: object
   .decisions[].backup: string
@@ -1147,6 +1206,8 @@ backup sign:
   .stop: <stop>
 backup verify:
   .: object
+  .archived: array
+  .archived[]: string
   .backup: string
   .backups: array
   .backups[]: object
@@ -1196,6 +1257,114 @@ backup verify:
   .backups[].zookeeper.znodes: number
   .backups[].zookeeper.zxid: string
   .bytes: number
+  .copies: array
+  .copies[]: object
+  .copies[].archived: array
+  .copies[].archived[]: string
+  .copies[].backup: string
+  .copies[].backups: array
+  .copies[].backups[]: object
+  .copies[].backups[].backup: string
+  .copies[].backups[].bytes: number
+  .copies[].backups[].drilled: object
+  .copies[].backups[].drilled.differences: array
+  .copies[].backups[].drilled.differences[]: object
+  .copies[].backups[].drilled.differences[].path: string
+  .copies[].backups[].drilled.differences[].saw: string
+  .copies[].backups[].drilled.differences[].wanted: string
+  .copies[].backups[].drilled.differing: number
+  .copies[].backups[].drilled.excluded: array
+  .copies[].backups[].drilled.excluded[]: string
+  .copies[].backups[].drilled.place: string
+  .copies[].backups[].drilled.problem: string
+  .copies[].backups[].drilled.version: string
+  .copies[].backups[].drilled.znodes: number
+  .copies[].backups[].drilled.zxid: string
+  .copies[].backups[].findings: array
+  .copies[].backups[].findings[]: object
+  .copies[].backups[].findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
+  .copies[].backups[].findings[].object: string
+  .copies[].backups[].findings[].saw: string
+  .copies[].backups[].findings[].wanted: string
+  .copies[].backups[].objects: number
+  .copies[].backups[].reached: '"decoded" | "drilled" | "opened" | "stored"'
+  .copies[].backups[].remarks: array
+  .copies[].backups[].remarks[]: string
+  .copies[].backups[].restores: array
+  .copies[].backups[].restores[]: object
+  .copies[].backups[].restores[].but: string
+  .copies[].backups[].restores[].can: '"absent" | "depends" | "no" | "yes"'
+  .copies[].backups[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .copies[].backups[].restores[].why: string
+  .copies[].backups[].short: string
+  .copies[].backups[].signed: object
+  .copies[].backups[].signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .copies[].backups[].signed.fingerprint: string
+  .copies[].backups[].signed.key: string
+  .copies[].backups[].signed.name: string
+  .copies[].backups[].signed.why: string
+  .copies[].backups[].unrecorded: string
+  .copies[].backups[].well: boolean
+  .copies[].backups[].zookeeper: object
+  .copies[].backups[].zookeeper.transactions: number
+  .copies[].backups[].zookeeper.znodes: number
+  .copies[].backups[].zookeeper.zxid: string
+  .copies[].bytes: number
+  .copies[].drilled: object
+  .copies[].drilled.differences: array
+  .copies[].drilled.differences[]: object
+  .copies[].drilled.differences[].path: string
+  .copies[].drilled.differences[].saw: string
+  .copies[].drilled.differences[].wanted: string
+  .copies[].drilled.differing: number
+  .copies[].drilled.excluded: array
+  .copies[].drilled.excluded[]: string
+  .copies[].drilled.place: string
+  .copies[].drilled.problem: string
+  .copies[].drilled.version: string
+  .copies[].drilled.znodes: number
+  .copies[].drilled.zxid: string
+  .copies[].error: object
+  .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+    "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
+  .copies[].error.exit: number
+  .copies[].error.next: array
+  .copies[].error.next[]: string
+  .copies[].error.state: string
+  .copies[].error.was: string
+  .copies[].error.what: string
+  .copies[].findings: array
+  .copies[].findings[]: object
+  .copies[].findings[].fault: '"contradicts" | "differs" | "flipped" | "missing" | "not decodable" | "surplus" | "truncated"'
+  .copies[].findings[].object: string
+  .copies[].findings[].saw: string
+  .copies[].findings[].wanted: string
+  .copies[].left: number
+  .copies[].name: string
+  .copies[].objects: number
+  .copies[].reached: '"decoded" | "drilled" | "opened" | "stored"'
+  .copies[].remarks: array
+  .copies[].remarks[]: string
+  .copies[].restores: array
+  .copies[].restores[]: object
+  .copies[].restores[].but: string
+  .copies[].restores[].can: '"absent" | "depends" | "no" | "yes"'
+  .copies[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
+  .copies[].restores[].why: string
+  .copies[].short: string
+  .copies[].signed: object
+  .copies[].signed.by: '"bad-signature" | "nobody" | "trusted" | "unknown-signer"'
+  .copies[].signed.fingerprint: string
+  .copies[].signed.key: string
+  .copies[].signed.name: string
+  .copies[].signed.why: string
+  .copies[].store: string
+  .copies[].unrecorded: string
+  .copies[].well: boolean
+  .copies[].zookeeper: object
+  .copies[].zookeeper.transactions: number
+  .copies[].zookeeper.znodes: number
+  .copies[].zookeeper.zxid: string
   .drilled: object
   .drilled.differences: array
   .drilled.differences[]: object
@@ -1559,8 +1728,7 @@ node list:
   .nodes[].name: string
   .nodes[].reason: string
   .nodes[].role: '"agent" | "master"'
-  .nodes[].state:
-    '"active" | "deactivated" | "drained" | "draining" | "in maintenance" | "not active" | "not registered"
+  .nodes[].state: '"active" | "deactivated" | "drained" | "draining" | "in maintenance" | "not active" | "not registered"
     | "unreachable"'
   .nodes[].used: null | object
   .nodes[].used.cpus: number
@@ -1617,7 +1785,7 @@ run list:
   .lock.value.runbook: string
   .lock.value.since: string
   .lock.value.state: '"paused" | "running" | "taking"'
-  .lock.value.where: '"ZooKeeper" | "the masters'' disks"'
+  .lock.value.where: "\"ZooKeeper\" | \"the masters' disks\""
   .lock.value.who: object
   .lock.value.who.host: string
   .lock.value.who.pid: number
