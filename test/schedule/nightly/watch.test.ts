@@ -129,18 +129,37 @@ test('the ending says that there is no good backup, on which host, and by which 
   )
 })
 
-test('a backup whose manifest was written before somebody left is told as there', async () => {
-  const { watching, folder, environment, record } = await night()
+async function takenIn({ folder, environment }: Awaited<ReturnType<typeof night>>, absent = circumstances.absent) {
   hasKeyAlready(environment.XDG_STATE_HOME)
   const run = '2026-11-27T020000Z-0001'
   const store = directoryStore(join(folder, 'backups'))
   const writer = backupWriter({ store, cluster, backup: run, encryption: 'none', readBack: true, signedBy: ownKey })
   await writer.object('mesos/registry.json', onceOnly(Buffer.from('{}')), () => contentOf('mesos-registry'))
-  await writer.commit(circumstances)
+  await writer.commit({ ...circumstances, absent })
   const facts = factsOf({ masters: 1, agents: 0 })
   const options = { store: store.where, encryption: 'none', way: 'files' } as const
   const plan = backup(facts, options, { within: 1, every: 1, steady: 0 })
   const state = initialState({ event: 'run-started', run, plan, by: { user: 'ana', host: 'desk', pid: 1, token: 1 } })
+  return { run, state }
+}
+
+test('a backup that lacks something is kept, and the webhook hears what it lacks', async () => {
+  const tonight = await night(url => ({ webhook: { url } }))
+  const { run, state } = await takenIn(tonight, [{ what: 'Metronome jobs', why: 'no Metronome leads' }])
+
+  await withNotifications(tonight.watching, async () => ({ run, outcome: { run: 'finished' }, state }))
+
+  expect(tonight.heard).toEqual([expect.stringMatching(/"failure".* is incomplete on .* lacks Metronome jobs/)])
+  expect(await readLastBackup(tonight.record, cluster.id)).toMatchObject({
+    ended: { exit: 3 },
+    lastSuccess: { backup: run },
+  })
+})
+
+test('a backup whose manifest was written before somebody left is told as there', async () => {
+  const tonight = await night()
+  const { watching, record } = tonight
+  const { run, state } = await takenIn(tonight)
   const stop = { part: 'backup/take', why: 'interrupted', reason: 'you stopped it' } as const
 
   const { ending } = await withNotifications(watching, async () => ({ run, outcome: { run: 'failed', stop }, state }))
