@@ -33,7 +33,14 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
       ({ accessKeyId }) => accessKeyId,
       () => undefined, // then the error that is being explained says so
     )
-    return { where, bucket: Bucket, endpoint: options.endpoint, profile: options.profile, storageClass: options.storageClass, accessKeyId }
+    return {
+      where,
+      bucket: Bucket,
+      endpoint: options.endpoint,
+      profile: options.profile,
+      storageClass: options.storageClass,
+      accessKeyId,
+    }
   }
   const told = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
     try {

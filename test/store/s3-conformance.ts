@@ -175,21 +175,22 @@ export async function keepsThePromisesOfS3(
       expect(await plain.staysAfterRemoval()).toBeUndefined()
     })
 
-    if (listsUploads) test('an upload that nobody goes on with is as old as its newest part', async () => {
-      const { options } = await fresh()
-      const store = await openStore(await fresh({ prefix: options.prefix }))
-      const to = { Bucket: options.bucket, Key: `${options.prefix}/left` }
-      const { UploadId } = await client.send(new CreateMultipartUploadCommand(to))
-      const begun = Date.now()
-      await expect.poll(() => Date.now() - begun, { timeout: 5000 }).toBeGreaterThan(2200) // servers may tell whole seconds
-      await client.send(new UploadPartCommand({ ...to, UploadId, PartNumber: 1, Body: 'x' }))
+    if (listsUploads)
+      test('an upload that nobody goes on with is as old as its newest part', async () => {
+        const { options } = await fresh()
+        const store = await openStore(await fresh({ prefix: options.prefix }))
+        const to = { Bucket: options.bucket, Key: `${options.prefix}/left` }
+        const { UploadId } = await client.send(new CreateMultipartUploadCommand(to))
+        const begun = Date.now()
+        await expect.poll(() => Date.now() - begun, { timeout: 5000 }).toBeGreaterThan(2200) // servers may tell whole seconds
+        await client.send(new UploadPartCommand({ ...to, UploadId, PartNumber: 1, Body: 'x' }))
 
-      const [left] = await gathered(store.unfinished(''))
+        const [left] = await gathered(store.unfinished(''))
 
-      expect(left?.key).toBe('left')
-      expect(Number(left?.since)).toBeGreaterThan(begun + 1000)
-      await left?.discard()
-    })
+        expect(left?.key).toBe('left')
+        expect(Number(left?.since)).toBeGreaterThan(begun + 1000)
+        await left?.discard()
+      })
 
     test('a backup in a bucket is whole, and an object cut short there is named', async () => {
       const store = await openStore(await fresh())

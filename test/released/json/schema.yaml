@@ -883,7 +883,8 @@
   .title: string
 <step>:
   .: object
-  .action: <action activate-agent> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> |
+  .action:
+    <action activate-agent> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> |
     <action destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action free-disk> | <action
     lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action mark-agent-gone> | <action
     put-app> | <action put-job> | <action remove-app> | <action remove-backup> | <action remove-job> | <action
@@ -1082,7 +1083,8 @@ backup prune:
   .copies[].decisions[].because: string
   .copies[].decisions[].isKept: boolean
   .copies[].error: object
-  .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+  .copies[].error.code:
+    '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
     "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
@@ -1325,7 +1327,8 @@ backup verify:
   .copies[].drilled.znodes: number
   .copies[].drilled.zxid: string
   .copies[].error: object
-  .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+  .copies[].error.code:
+    '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
     "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
@@ -1728,7 +1731,8 @@ node list:
   .nodes[].name: string
   .nodes[].reason: string
   .nodes[].role: '"agent" | "master"'
-  .nodes[].state: '"active" | "deactivated" | "drained" | "draining" | "in maintenance" | "not active" | "not registered"
+  .nodes[].state:
+    '"active" | "deactivated" | "drained" | "draining" | "in maintenance" | "not active" | "not registered"
     | "unreachable"'
   .nodes[].used: null | object
   .nodes[].used.cpus: number
@@ -1785,7 +1789,7 @@ run list:
   .lock.value.runbook: string
   .lock.value.since: string
   .lock.value.state: '"paused" | "running" | "taking"'
-  .lock.value.where: "\"ZooKeeper\" | \"the masters' disks\""
+  .lock.value.where: '"ZooKeeper" | "the masters'' disks"'
   .lock.value.who: object
   .lock.value.who.host: string
   .lock.value.who.pid: number
