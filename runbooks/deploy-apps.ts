@@ -1,7 +1,7 @@
 // Deploys Marathon apps and pods one at a time, dependencies first.
 import { dependenciesFirst } from '../src/cluster/dependencies.ts'
 import { counted, listSome } from '../src/cluster/list-some.ts'
-import type { DefinitionSource } from '../src/plan/actions.ts'
+import type { ActionOf, DefinitionSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Acceptance, RestoreMode, TimeLimit } from '../src/plan/types.ts'
 import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
@@ -26,7 +26,19 @@ export interface ComparedApp {
   readonly needs: readonly string[]
 }
 
+export interface GroupChange extends Omit<ActionOf<'put-group'>, 'do' | 'within'> {
+  readonly isNew: boolean
+}
+
+/** Before and after the apps. Marathon creates all other groups by itself. */
+export interface GroupChanges {
+  readonly before: readonly GroupChange[]
+  readonly after: readonly GroupChange[]
+  readonly removed: readonly string[]
+}
+
 export interface DeployAppsOptions {
+  readonly groups?: GroupChanges
   readonly cluster: { readonly name: string; readonly id: string }
   readonly runbook: string
   readonly title: string
@@ -48,7 +60,12 @@ export interface DeployAppsOptions {
 export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptions): DcosPlan {
   const { cluster, runbook, title, origin, sourceOf, beside, how, patience } = options
   const goesBack = options.rollBack ? ({ rollBack: true } as const) : {}
-  const put = dependenciesFirst(all.filter(app => isPut(app, how)))
+  const { before = [], after = [], removed: emptied = [] } = options.groups ?? {}
+  // An app can depend on another one through a third that stays as it is.
+  const put = dependenciesFirst(
+    all.filter(app => isPut(app, how)),
+    all,
+  )
   const removed = dependenciesFirst(all.filter(app => isRemoved(app, how))).toReversed()
   const settled = { apps: idsOf(put, 'app'), pods: idsOf(put, 'pod') }
   const { within } = patience.agent
@@ -60,10 +77,19 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
     onFailure: 'pause',
     cluster,
     title,
-    notes: [...preview(all, how, origin), ...options.remarks],
+    notes: [
+      ...notes(!change && before.length + after.length + emptied.length === 0 && 'There is nothing to do.'),
+      ...preview(all, how, origin),
+      ...options.remarks,
+    ],
     accepted: options.accepted,
     stages: stages(
       stage('preflight', 'Check that Marathon is idle', change ? [noDeployments(patience.cluster)] : []),
+      stage(
+        'groups',
+        'Prepare groups',
+        before.map(group => groupStep(group, within)),
+      ),
       stage(
         'apps',
         'Deploy apps and pods one at a time, dependencies first',
@@ -92,6 +118,16 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
         ),
       ),
       stage(
+        'empty-groups',
+        `Delete groups that are not in ${origin}`,
+        emptied.map(id => step(partOf(id), `Delete the empty group ${id}`, { do: 'remove-group', id, within })),
+      ),
+      stage(
+        'group-settings',
+        'Update the settings of groups',
+        after.map(group => groupStep(group, within)),
+      ),
+      stage(
         'afterwards',
         'Check that everything runs',
         change
@@ -108,6 +144,28 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
       ),
     ),
   }
+}
+
+function groupStep({ isNew, ...group }: GroupChange, within: number) {
+  const { id, enforceRole, dependencies } = group
+  const settings = notes(
+    enforceRole !== undefined && `enforceRole ${enforceRole}`,
+    dependencies !== undefined && `depends on ${listSome(dependencies) || 'nothing'}`,
+  )
+  return step(partOf(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...settings].join(', '), {
+    do: 'put-group',
+    ...group,
+    within,
+  } as const)
+}
+
+export function toBePut<T extends { readonly id: string }>(
+  wanted: readonly T[],
+  all: readonly ComparedApp[],
+  how: RestoreMode,
+): readonly T[] {
+  const ids = new Set(all.filter(app => isPut(app, how)).map(({ id }) => id))
+  return wanted.filter(({ id }) => ids.has(id))
 }
 
 const isPut = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean =>
@@ -131,7 +189,6 @@ function preview(all: readonly ComparedApp[], how: DeployAppsOptions['how'], ori
     apps.reduce((total, app) => total + app[side], 0)
   const afterwards = sum(all, 'instancesNow') - sum([...put, ...removed], 'instancesNow') + sum(put, 'instancesThen')
   return notes(
-    put.length + removed.length === 0 && 'There is nothing to do.',
     missing.length > 0 && `Will create: ${told(missing)}.`,
     ...(how === 'merge' ? [] : differs.map(changed)),
     how === 'merge' &&

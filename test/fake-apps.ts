@@ -95,7 +95,7 @@ export function fakeMarathon(apps: readonly (Fields & { readonly id: string })[]
       for (const each of listed) each.left--
       return json(listed.map(({ id: name, of }) => ({ id: name, affectedApps: [of], affectedPods: [of] })))
     }
-    if (path.startsWith('/v2/groups')) {
+    if (path.startsWith('/v2/groups?')) {
       const pods = [...fake.pods.values()].map(spec => ({ id: spec.id, spec, status: 'STABLE' }))
       return json({ id: '/', apps: [...fake.apps.values()].map(told), pods, groups: [] })
     }
@@ -170,7 +170,7 @@ export function fakeMetronome(): FakeMetronome {
 /** The world with these services on its first master, and nothing at their ports of the others. */
 export function withServices(
   world: World,
-  services: { readonly [P in 8080 | 9000]?: { answer(request: HttpRequest): ServiceAnswer } },
+  services: { readonly [P in 8080 | 9000]?: { answer(request: HttpRequest): ServiceAnswer | Promise<ServiceAnswer> } },
 ): World {
   return {
     ...world,

@@ -23,13 +23,9 @@ export default class AppsDiff extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(AppsDiff)
-    const { diffApps, appsDiffText, isSame } = await import('../../src/apps/diff.ts')
-    const { appsFrom } = await import('../../src/apps/app-sources.ts')
-    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { diffSources, appsDiffText, isSame } = await import('../../src/apps/diff.ts')
     const { exitCodes } = await import('../../src/base/errors.ts')
-    const diff = await withWorld(flags, async world =>
-      diffApps(await appsFrom(world, args.before, flags.identity), await appsFrom(world, args.after, flags.identity)),
-    )
+    const diff = await diffSources(args.before, args.after, flags)
     this.answer(appsDiffText(diff, [args.before, args.after], this.hasColours()))
     if (flags['exit-code'] && !isSame(diff)) process.exitCode = exitCodes.CHECK_FAILED.exit
     return diff

@@ -2,40 +2,74 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { readableBackup } from '../backup/find-backup.ts'
 import { pinnedNamed } from '../backup/pinned-object.ts'
-import { wrongUsage } from '../base/errors.ts'
-import { type AppOrPod, appsAndPodsIn } from '../marathon/apps-in-groups.ts'
+import { type DcosctlError, wrongUsage } from '../base/errors.ts'
+import { type AppOrPod, type AppsAndGroups, appsAndPodsIn, contentsOf } from '../marathon/apps-in-groups.ts'
 import { rootGroup } from '../marathon/groups.ts'
+import { type LiveMarathon, readLiveMarathon } from '../marathon/live-settings.ts'
+import type { GroupSettings } from '../marathon/rules/settings.ts'
 import { sha256 } from '../store/bytes.ts'
 import { leadingMarathon } from '../survey/marathon.ts'
 import type { World } from '../world/world.ts'
-import { appsInValue, rootOf } from './deploy/wanted.ts'
+import { contentsOfFile, rootOf } from './deploy/wanted.ts'
 import { readDefinitionFiles } from './files.ts'
 
-/** With the absolute path and the digest of each file. @throws DcosctlError USAGE for none, or two with the same id */
-export async function readAppFiles(paths: readonly string[]) {
-  const files = await readDefinitionFiles(paths)
-  const held = files.flatMap(({ file, text, value }) =>
-    appsInValue(value, file).map(each => ({ ...each, file: resolve(file), sha256: sha256(Buffer.from(text)) })),
-  )
-  if (held.length === 0) throw wrongUsage(`There is no app, pod or group in ${paths.join(', ')}.`)
-  const twice = held.find(({ id }, index) => held.findIndex(other => other.id === id) !== index)
-  if (!twice) return held
-  const both = held.filter(({ id }) => id === twice.id).map(({ file }) => file)
-  throw wrongUsage(`${twice.id} is defined more than once: ${both.join(', ')}.`, 'remove one of the definitions')
+interface AppInFile extends AppOrPod {
+  /** Absolute. */
+  readonly file: string
+  readonly sha256: string
 }
+
+/** @throws DcosctlError USAGE for none, or two with the same id */
+export async function readAppFiles(paths: readonly string[]): Promise<AppsAndGroups<AppInFile>> {
+  const [apps, groups] = [new Map<string, AppInFile>(), new Map<string, GroupSettings>()]
+  for (const { file, text, value } of await readDefinitionFiles(paths)) {
+    const contents = contentsOfFile(value, file)
+    const source = { file: resolve(file), sha256: sha256(Buffer.from(text)) }
+    for (const app of contents.apps) {
+      const other = apps.get(app.id)
+      // Marathon's own answers can list an app twice.
+      if (other && !(other.file === source.file && isDeepStrictEqual(other.definition, app.definition)))
+        throw wrongUsage(
+          `${app.id} is defined more than once: ${other.file}, ${source.file}.`,
+          'remove one of the definitions',
+        )
+      apps.set(app.id, { ...app, ...source })
+    }
+    for (const group of contents.groups) groups.set(group.id, { ...groups.get(group.id), ...group })
+  }
+  if (apps.size + groups.size === 0) throw noDefinitions(paths)
+  return { apps: [...apps.values()], groups: [...groups.values()] }
+}
+
+export const noDefinitions = (paths: readonly string[]): DcosctlError =>
+  wrongUsage(
+    `There is no app, pod or group in ${paths.join(', ')}.`,
+    'an app needs "cmd", "args" or "container"',
+    'a pod needs "containers", and a group "apps" or "groups"',
+  )
+
+export const liveMarathon = async (world: World): Promise<LiveMarathon> =>
+  readLiveMarathon((await leadingMarathon(world)).marathon)
 
 export async function liveApps(world: World): Promise<readonly AppOrPod[]> {
   const { marathon } = await leadingMarathon(world)
   return appsAndPodsIn(await rootGroup(marathon))
 }
 
+export const isPathOfApps = (name: string): boolean => name !== 'live' && existsSync(name)
+
 /** `live`, a path, or the name of a backup. @throws DcosctlError */
-export async function appsFrom(world: World, name: string, identity: string | undefined): Promise<readonly AppOrPod[]> {
-  if (name === 'live') return liveApps(world)
-  if (existsSync(name)) return readAppFiles([name])
+export async function appsFrom(
+  world: World,
+  name: string,
+  identity: string | undefined,
+): Promise<AppsAndGroups | LiveMarathon> {
+  if (name === 'live') return liveMarathon(world)
+  if (isPathOfApps(name)) return readAppFiles([name])
   const store = await world.store()
   const backup = await readableBackup(store, world.file.cluster, name)
-  return appsAndPodsIn(await rootOf(world, pinnedNamed(store.where, backup, 'marathon/groups.json', { identity })))
+  return contentsOf(await rootOf(world, pinnedNamed(store.where, backup, 'marathon/groups.json', { identity })))
 }

@@ -1,16 +1,19 @@
 // Plans the deployment of app definitions from files.
-import { type ComparedApp, deployApps } from '../../runbooks/deploy-apps.ts'
+
+import { type ComparedApp, deployApps, toBePut } from '../../runbooks/deploy-apps.ts'
 import { besideId, noteBeside, type SideBySide } from '../../runbooks/deploy-beside.ts'
 import { refused, wrongUsage } from '../base/errors.ts'
 import { patienceOf } from '../config/time-limits.ts'
-import { type AppOrPod, isWithin } from '../marathon/apps-in-groups.ts'
-import { ownRole } from '../marathon/marathon.ts'
+import { type AppOrPod, withDependencies } from '../marathon/apps-in-groups.ts'
+import { isWithin } from '../marathon/ids.ts'
+import { withGroups } from '../marathon/rules/settings.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { leadingMarathon } from '../survey/marathon.ts'
 import type { World } from '../world/world.ts'
-import { liveApps, readAppFiles } from './app-sources.ts'
+import { liveMarathon, readAppFiles } from './app-sources.ts'
 import { balancersAmong, whyNotBeside } from './deploy/can-run-beside.ts'
 import { compareApps } from './deploy/compare.ts'
+import { compareGroups } from './deploy/compare-groups.ts'
+import { foreseeRefusals } from './deploy/foresee-refusals.ts'
 import { labelOf, replacesLabel } from './deploy/side-by-side.ts'
 
 export interface ApplyFlags {
@@ -26,13 +29,19 @@ export async function planApply(world: World, paths: readonly string[], flags: A
   const { prune, strategy = 'rolling' } = flags
   if (flags.canary !== undefined && strategy !== 'canary') throw wrongUsage('--canary needs --strategy canary.')
   const canaryOf = strategy === 'canary' ? canarySize(flags.canary ?? '1') : undefined
-  const wanted = await readAppFiles(paths)
+  const contents = await readAppFiles(paths)
+  if (contents.apps.length === 0 && prune !== undefined)
+    throw wrongUsage(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
+  const live = await liveMarathon(world)
+  const [wanted, current] = [withDependencies(contents.apps, [...live.groups, ...contents.groups]), live.apps]
+  const groups = compareGroups(contents, live, 'overwrite')
+  const settings = withGroups(live.settings, groups.before)
   const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
-  const { marathon } = await leadingMarathon(world)
-  const [current, role] = await Promise.all([liveApps(world), ownRole(marathon)])
   const concerned = current.filter(({ id }) => files.has(id) || (prune !== undefined && isWithin(id, prune)))
   refuseUnfinished(concerned, current)
-  const compared = compareApps(wanted, concerned, role)
+  const compared = compareApps(wanted, concerned, settings)
+  const how = prune === undefined ? 'overwrite' : 'mirror'
+  const refusals = foreseeRefusals(toBePut(wanted, compared, how), current, settings)
   const replaced = strategy === 'rolling' ? [] : compared.filter(isReplaced)
   const { cluster } = world.file
   return deployApps(compared, {
@@ -46,11 +55,12 @@ export async function planApply(world: World, paths: readonly string[], flags: A
       return source
     },
     ...(replaced.length === 0 ? {} : { beside: sideBySide(replaced, wanted, current, canaryOf) }),
-    how: prune === undefined ? 'overwrite' : 'mirror',
+    how,
+    groups,
     rollBack: true,
     accepted: [],
     patience: patienceOf(world.file),
-    remarks: [...replaced.map(noteBeside), "If a deployment doesn't end in time, Marathon rolls it back."],
+    remarks: [...refusals, ...replaced.map(noteBeside), "If a deployment doesn't end in time, Marathon rolls it back."],
   })
 }
 

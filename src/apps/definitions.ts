@@ -1,32 +1,75 @@
-// Finds apps and pods in definitions, groups, lists and answers of Marathon.
-import type { Kind } from '../marathon/definition.ts'
-import type { LocatedValue } from './located-value.ts'
+// Finds apps, pods and groups in definitions, lists and answers of Marathon.
+import { isObject } from '../base/same-json.ts'
+import { dependenciesOf } from '../marathon/apps-in-groups.ts'
+import { absolute } from '../marathon/ids.ts'
+import type { LocatedValue } from '../marathon/located-value.ts'
+import type { Kind } from '../marathon/rules/interpret.ts'
+import type { GroupSettings } from '../marathon/rules/settings.ts'
 
-export interface FoundDefinition {
-  readonly kind: Kind
-  /** With the groups around it; empty if it has no id. */
+export interface FoundDefinition<K = Kind> {
+  readonly kind: K
+  /** Absolute; empty if it has no id. */
   readonly id: string
   readonly top: LocatedValue
+  /** The group in whose body it stands. */
+  readonly group: string | undefined
 }
 
-export function definitionsIn(spot: LocatedValue, group = ''): readonly FoundDefinition[] {
-  if (spot.items.length > 0) return spot.items.flatMap(item => definitionsIn(item, group))
-  const id = idWithin(spot.at('id').text ?? '', group)
-  const inner = ['apps', 'pods', 'groups'].flatMap(name => spot.at(name).items)
-  if (inner.length > 0 || isGroup(spot)) return inner.flatMap(item => definitionsIn(item, id))
+type Found = FoundDefinition | FoundDefinition<'group'>
+
+export const definitionsIn = (spot: LocatedValue): readonly FoundDefinition[] =>
+  find(spot).filter(each => each.kind !== 'group')
+
+export const groupBodiesIn = (spot: LocatedValue): readonly FoundDefinition<'group'>[] =>
+  find(spot).filter(each => each.kind === 'group')
+
+const lists = [
+  ['apps', 'app'],
+  ['pods', 'pod'],
+  ['groups', 'group'],
+] as const
+
+function find(top: LocatedValue, group?: string, listedAs?: Found['kind']): readonly Found[] {
+  if (Array.isArray(top.value)) return top.items.flatMap(item => find(item, group))
   // GET /v2/apps/ID wraps an app, the list of a group wraps a pod.
-  for (const wrapper of ['app', 'spec']) {
-    if (spot.at(wrapper, 'id').isThere) return definitionsIn(spot.at(wrapper), group)
-  }
-  if (spot.at('containers').items.length > 0) return [{ kind: 'pod', id, top: spot }]
-  return looksLikeApp(spot) ? [{ kind: 'app', id, top: spot }] : []
+  for (const wrapper of ['app', 'spec']) if (top.at(wrapper, 'id').isThere) return find(top.at(wrapper), group)
+  const name = top.at('id').text
+  const id = name ? absolute(name, group) : ''
+  const kind = kindOf(top) ?? listedAs
+  if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
+  // Without an id it is only a list, like the answer to GET /v2/apps, or the file of another program.
+  const isList = !top.at('id').isThere && group === undefined
+  const inner = lists.flatMap(([list, of]) =>
+    top.at(list).items.flatMap(item => (isList ? find(item) : find(item, id || group, of))),
+  )
+  return isList ? inner : [{ kind, id, top, group }, ...inner]
 }
-
-const isGroup = (spot: LocatedValue): boolean => ['apps', 'groups'].some(name => Array.isArray(spot.at(name).value))
 
 /** Other files have ids too, such as jobs of Metronome. */
-const looksLikeApp = (spot: LocatedValue): boolean =>
-  ['cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris'].some(name => spot.at(name).isThere)
+function kindOf(top: LocatedValue): Found['kind'] | undefined {
+  const has = (...names: readonly string[]) => names.some(name => top.at(name).isThere)
+  if (lists.some(([list]) => Array.isArray(top.at(list).value))) return 'group'
+  if (top.at('containers').items.length > 0) return 'pod'
+  if (has('cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris')) return 'app'
+  if (!has('id')) return undefined
+  if (has('containers')) return 'pod'
+  if (has('healthChecks', 'portDefinitions', 'upgradeStrategy', 'acceptedResourceRoles')) return 'app'
+  return has('apps', 'groups', 'enforceRole', 'scaleBy') ? 'group' : undefined
+}
 
-const idWithin = (id: string, group: string): string =>
-  id === '' || id.startsWith('/') ? id : `${group === '/' ? '' : group}/${id}`
+/** With an id and dependencies that mean the same outside of its group. */
+export function standingAlone({ id, top, group }: FoundDefinition): Readonly<Record<string, unknown>> {
+  const dependencies = top
+    .at('dependencies')
+    .items.map(({ text, value }) => (text === undefined ? value : absolute(text, group)))
+  return { ...(isObject(top.value) ? top.value : {}), id, ...(dependencies.length > 0 ? { dependencies } : {}) }
+}
+
+export function settingsOfGroup({ id, top }: FoundDefinition<'group'>): GroupSettings {
+  const { value } = top.at('enforceRole')
+  return {
+    id,
+    ...(typeof value === 'boolean' ? { enforceRole: value } : {}),
+    ...(Array.isArray(top.at('dependencies').value) ? { dependencies: dependenciesOf(top, id) } : {}),
+  }
+}

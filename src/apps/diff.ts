@@ -1,8 +1,15 @@
 // Compares two sets of app definitions, without showing values that may be secret.
 
+import { withWorld } from '../lock/with-world.ts'
 import type { AppOrPod } from '../marathon/apps-in-groups.ts'
+import { type AppsAndGroups, differingSettings } from '../marathon/apps-in-groups.ts'
 import { differingFields } from '../marathon/definition.ts'
+import { groupsAround } from '../marathon/ids.ts'
+import { possibleRoles } from '../marathon/rules/roles.ts'
+import { dcosSettings, type MarathonSettings, withGroups } from '../marathon/rules/settings.ts'
 import { paint } from '../output/terminal.ts'
+import type { ConfigFlag } from '../world/open-store.ts'
+import { appsFrom, isPathOfApps, readAppFiles } from './app-sources.ts'
 
 /** The output of `apps diff --json`; scripts rely on the names. */
 export interface AppsDiff {
@@ -11,18 +18,53 @@ export interface AppsDiff {
   readonly changed: readonly { readonly id: string; readonly fields: readonly string[] }[]
 }
 
-export function diffApps(before: readonly AppOrPod[], after: readonly AppOrPod[]): AppsDiff {
+/** Opens the cluster only if a side is no file. @throws DcosctlError */
+export async function diffSources(
+  before: string,
+  after: string,
+  flags: ConfigFlag & { readonly identity?: string | undefined },
+): Promise<AppsDiff> {
+  if (isPathOfApps(before) && isPathOfApps(after))
+    return diffApps(await readAppFiles([before]), await readAppFiles([after]))
+  return withWorld(flags, async world =>
+    diffApps(await appsFrom(world, before, flags.identity), await appsFrom(world, after, flags.identity)),
+  )
+}
+
+type Side = AppsAndGroups & { readonly settings?: MarathonSettings }
+
+/** What one side doesn't say about a group, the other one decides. */
+function withRoles(side: Side, other: Side): readonly AppOrPod[] {
+  const known = side.settings ?? other.settings
+  const settings = withGroups(known ?? dcosSettings, [...other.groups, ...side.groups])
+  return side.apps.map(app => {
+    const isKnown = known !== undefined || settings.enforceRole.get(groupsAround(app.id)[0] ?? '')
+    const role = app.definition.role ?? (isKnown ? possibleRoles(app.id, settings)[0] : null)
+    return { ...app, definition: { ...app.definition, role } }
+  })
+}
+
+function changedGroups(before: Side, after: Side): AppsDiff['changed'] {
+  const others = new Map(after.groups.map(group => [group.id, group]))
+  return before.groups
+    .map(group => ({ id: group.id, fields: differingSettings(group, others.get(group.id) ?? group) }))
+    .filter(({ fields }) => fields.length > 0)
+}
+
+export function diffApps(one: Side, other: Side): AppsDiff {
+  const [before, after] = [withRoles(one, other), withRoles(other, one)]
+  const settings = one.settings ?? other.settings
   const [olds, news] = [byId(before), byId(after)]
   const changed = before.flatMap(({ id, kind, definition }) => {
     const now = news.get(id)
     if (!now) return []
-    const fields = now.kind === kind ? differingFields(kind, now.definition, definition) : ['kind']
+    const fields = now.kind === kind ? differingFields(kind, now.definition, definition, settings) : ['kind']
     return fields.length > 0 ? [{ id, fields }] : []
   })
   return {
     added: after.filter(({ id }) => !olds.has(id)).map(({ id }) => id),
     removed: before.filter(({ id }) => !news.has(id)).map(({ id }) => id),
-    changed,
+    changed: [...changedGroups(one, other), ...changed],
   }
 }
 

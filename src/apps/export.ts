@@ -5,19 +5,22 @@ import { dirname, join } from 'node:path'
 import { wrongUsage } from '../base/errors.ts'
 import { leadsOut } from '../files/leads-out.ts'
 import { writeWhole } from '../files/whole-file.ts'
-import { appsAndPodsIn, isWithin } from '../marathon/apps-in-groups.ts'
-import { definitionOf, withoutDefaults } from '../marathon/definition.ts'
-import { type Group, rootGroup } from '../marathon/groups.ts'
-import { leadingMarathon } from '../survey/marathon.ts'
+import { isWithin } from '../marathon/ids.ts'
+import type { LiveMarathon } from '../marathon/live-settings.ts'
+import { withoutDefaults } from '../marathon/without-defaults.ts'
 import type { World } from '../world/world.ts'
+import { liveMarathon } from './app-sources.ts'
 
 /** `path` is relative to the folder: `shop/web.json`. The same definition always gives the same bytes. */
-export const exportedFiles = (root: Group, group: string) =>
-  appsAndPodsIn(root)
+export const exportedFiles = (
+  { apps, settings }: LiveMarathon,
+  group: string,
+): readonly { path: string; text: string }[] =>
+  apps
     .filter(({ id }) => isWithin(id, group))
     .map(({ kind, id, definition }) => ({
       path: `${id.slice(1)}.json`,
-      text: `${JSON.stringify(withoutDefaults(kind, definitionOf(definition)), null, 2)}\n`,
+      text: `${JSON.stringify(withoutDefaults(kind, definition, settings), null, 2)}\n`,
     }))
 
 /** @throws DcosctlError USAGE if the file would be somewhere else */
@@ -32,8 +35,7 @@ async function refuseLinks(folder: string, path: string): Promise<void> {
 
 /** Keeps files of deleted apps, because git shows them. @throws DcosctlError USAGE for no app */
 export async function exportApps(world: World, folder: string, group: string): Promise<readonly string[]> {
-  const { marathon } = await leadingMarathon(world)
-  const files = exportedFiles(await rootGroup(marathon), group)
+  const files = exportedFiles(await liveMarathon(world), group)
   if (files.length === 0)
     throw wrongUsage(`Marathon has no app and no pod in ${group}.`, 'see all apps:  dcos marathon app list')
   for (const { path, text } of files) {

@@ -5,7 +5,7 @@ import { because, wrongUsage } from '../base/errors.ts'
 import { leadsOut } from '../files/leads-out.ts'
 import { readSmallFile } from '../files/small-file.ts'
 import { locatedJson } from '../formats/located-json.ts'
-import { type LocatedText, locatedText, type TextMistake } from '../formats/located-text.ts'
+import { type LocatedText, locatedDocuments, type TextMistake } from '../formats/located-text.ts'
 
 /** Bytes. Enough for all apps of a large cluster. */
 export const largestFile = 64 * 1024 * 1024
@@ -52,11 +52,11 @@ export async function readDefinitionFiles(paths: readonly string[]): Promise<rea
 }
 
 /** Pipes have no ending in their name. */
-export function parseDefinitions(file: string, text: string): ReturnType<typeof locatedText> {
+export function parseDefinitions(file: string, text: string): ReturnType<typeof locatedDocuments> {
   if (text.includes('\0')) return { mistakes: [{ line: 1, says: 'it is not a text file in UTF-8' }] }
   if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return locatedJson(text)
   if (text.length > longestYaml) return { mistakes: [{ line: 1, says: 'it is too long for YAML; convert it to JSON' }] }
-  return locatedText(text)
+  return locatedDocuments(text)
 }
 
 async function filesAt(path: string): Promise<readonly string[]> {

@@ -1,7 +1,9 @@
 // Checks that Marathon deploys nothing: upgrades during a deployment have broken its migrations.
+
 import { listSome } from '../cluster/list-some.ts'
 import { whyNoMarathon } from '../dcos/units.ts'
 import { deployments } from '../marathon/marathon.ts'
+import { waitingDeployments } from '../marathon/waiting-deployments.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
 import { provesDown } from '../survey/outage.ts'
@@ -10,17 +12,26 @@ import type { Ask } from './checker.ts'
 
 export const noDeployments: Ask<'no-deployments'> = async (_check, world) => {
   const wanted = 'no deployment'
-  const found = await firstThatAnswers(masterNames(world), node =>
-    deployments(serviceOn(world, node, 'marathon')),
-  ).catch((error: unknown) => {
+  const { found, marathon } = await firstThatAnswers(masterNames(world), async node => {
+    const marathon = serviceOn(world, node, 'marathon')
+    return { marathon, found: await deployments(marathon) }
+  }).catch((error: unknown) => {
     throw error instanceof Error && provesDown(error) ? Object.assign(error, { remedy: whyNoMarathon }) : error
   })
   if (found.length === 0) return { well: true, saw: 'none', wanted }
+  const waiting = await waitingDeployments(marathon, found)
+  const reasons =
+    waiting.length > 0
+      ? `: ${listSome(
+          waiting.map(({ reason }) => reason),
+          '; ',
+        )}`
+      : ''
   const apps = [...new Set(found.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,
-    saw: `${found.length} running${apps.length > 0 ? `, for ${listSome(apps)}` : ''}`,
+    saw: `${found.length} running${reasons || (apps.length > 0 ? `, for ${listSome(apps)}` : '')}`,
     wanted,
-    remedy: `wait for the deployment, or stop it:  dcos marathon deployment stop ${quoteIfNeeded(found[0]?.id ?? 'ID')}`,
+    remedy: `wait for the deployment, or stop it:  dcos marathon deployment stop ${quoteIfNeeded((waiting[0] ?? found[0])?.id ?? 'ID')}`,
   }
 }

@@ -5,8 +5,9 @@ import { sayDuration } from '../config/duration.ts'
 import type { LogVerdict } from '../formats/replicated-log/archive.ts'
 import { type Registry, registry } from '../formats/replicated-log/registry.ts'
 import { appsAndPodsIn } from '../marathon/apps-in-groups.ts'
-import { definitionOf, type Kind } from '../marathon/definition.ts'
+import { asMarathonShows } from '../marathon/definition.ts'
 import { group } from '../marathon/groups.ts'
+import type { Kind } from '../marathon/rules/interpret.ts'
 import { schedulesOf, specOf } from '../metronome/definition.ts'
 import { jobs } from '../metronome/metronome.ts'
 import { agentsInLog } from '../verify/compare-agents.ts'
@@ -32,7 +33,7 @@ export function readMarathon(body: unknown): readonly Resources[] {
   const resources = (kind: string, which: Kind): Resources => ({
     kind,
     items: new Map(
-      held.filter(each => each.kind === which).map(({ id, definition }) => [id, definitionOf(definition)]),
+      held.filter(each => each.kind === which).map(({ id, definition }) => [id, asMarathonShows(which, definition)]),
     ),
     shown: field => plainFields.has(field),
   })

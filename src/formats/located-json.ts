@@ -1,8 +1,7 @@
 // Parses JSON, also with comments, and knows the place of each value.
-import type { LocatedText, Path, TextMistake } from './located-text.ts'
 
-/** Levels. More would exhaust the stack of everything that walks through the value. */
-const deepest = 200
+import type { LocatedText, Path, TextMistake } from './located-text.ts'
+import { deepestNesting } from './yaml-limits.ts'
 
 type Range = readonly [from: number, to: number]
 
@@ -91,7 +90,7 @@ class Reader {
     const first = this.#text[this.#at]
     if (first === '"') return this.#readText()
     if (first === '{' || first === '[') {
-      if (depth === deepest) this.#fail(`there are more than ${deepest} levels of brackets`)
+      if (depth === deepestNesting) this.#fail(`there are more than ${deepestNesting} levels of brackets`)
       return first === '{' ? this.#readObject(depth + 1) : this.#readList(depth + 1)
     }
     const literal = this.#word()

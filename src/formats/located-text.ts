@@ -1,6 +1,8 @@
 // Parses YAML or JSON, and tells the line of each value.
-import { isMap, isScalar, LineCounter, parseDocument, visit } from 'yaml'
+
+import { Document, isMap, isScalar, LineCounter, parseAllDocuments, parseDocument, visit } from 'yaml'
 import { withOddSpaces } from './odd-spaces.ts'
+import { checkExpansion, nestedTooDeeply, tooManyAliases, YamlMistake } from './yaml-limits.ts'
 
 export type Path = readonly PropertyKey[]
 
@@ -20,42 +22,90 @@ export interface TextMistake {
   readonly says: string
 }
 
-export function locatedText(text: string): LocatedText | { readonly mistakes: readonly TextMistake[] } {
+type Parsed = LocatedText | { readonly mistakes: readonly TextMistake[] }
+
+const options = { prettyErrors: false, uniqueKeys: false }
+
+/** One document, without merge keys. */
+export const locatedText = (text: string): Parsed =>
+  withLines(lineCounter => {
+    const document = parseDocument(text, { ...options, lineCounter })
+    const mistakes = mistakesIn(document, lineCounter)
+    return mistakes.length > 0
+      ? { mistakes: withOddSpaces(text, mistakes) }
+      : locate(document, document.toJS(), lineCounter)
+  })
+
+/** With merge keys. Several documents are read as a list. */
+export const locatedDocuments = (text: string): Parsed =>
+  withLines(lineCounter => {
+    const documents: readonly Document[] = parseAllDocuments(text, { ...options, lineCounter, merge: true })
+    const mistakes = documents.flatMap(document => mistakesIn(document, lineCounter))
+    if (mistakes.length > 0) return { mistakes: withOddSpaces(text, mistakes) }
+    const contents = documents.map(document => document.contents)
+    checkExpansion(contents)
+    const lines = new Set(documents.flatMap(misreadSpaces).map(at => lineCounter.linePos(at).line))
+    const odd = lines.size > 0 ? withOddSpaces<TextMistake>(text, []).filter(({ line }) => lines.has(line)) : []
+    if (odd.length > 0) return { mistakes: odd }
+    const values = documents.map(document => document.toJS({ maxAliasCount: -1 }))
+    const [only] = documents
+    return only && documents.length === 1
+      ? locate(only, values[0], lineCounter)
+      : locate(new Document(contents), values, lineCounter)
+  })
+
+function withLines(parse: (lines: LineCounter) => Parsed): Parsed {
+  const lines = new LineCounter()
   try {
-    return locatedDocument(text)
+    return parse(lines)
   } catch (error) {
-    if (error instanceof RangeError) return { mistakes: [{ line: 1, says: 'it is nested too deeply' }] }
+    if (error instanceof YamlMistake) return { mistakes: [{ line: lines.linePos(error.at).line, says: error.message }] }
+    if (error instanceof RangeError) return { mistakes: [{ line: 1, says: nestedTooDeeply }] }
     if (!(error instanceof ReferenceError)) throw error
     // Aliases of aliases: a few lines can stand for billions.
-    const says = error.message.startsWith('Excessive') ? 'its aliases stand for too many values' : error.message
-    return { mistakes: [{ line: 1, says }] }
+    return { mistakes: [{ line: 1, says: error.message.startsWith('Excessive') ? tooManyAliases : error.message }] }
   }
 }
 
-function locatedDocument(text: string): ReturnType<typeof locatedText> {
-  const lines = new LineCounter()
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: false })
+/** Where an odd space was meant as indentation or after a colon, and has become part of a word. */
+function misreadSpaces(document: Document): readonly number[] {
+  const found: number[] = []
+  visit(document, {
+    Scalar(_, { type, source = '', range }) {
+      if (type === 'PLAIN' && range && /^(-|\w+:)?[^\S \t\n]/.test(source)) found.push(range[0])
+    },
+  })
+  return found
+}
+
+const ownWords: Readonly<Record<string, string>> = {
+  MULTIPLE_DOCS: 'another document begins here; put it into a file of its own',
+  RESOURCE_EXHAUSTION: nestedTooDeeply,
+}
+
+function mistakesIn(document: Document, lines: LineCounter): readonly TextMistake[] {
   // After a tab, the parser finds mistakes that are none.
   const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
-  const mistakes = [
+  return [
     ...(tabs.length > 0 ? tabs : document.errors).map(({ pos, code, message }) => ({
       line: lines.linePos(pos[0]).line,
-      says: code === 'MULTIPLE_DOCS' ? 'another document begins here; put it into a file of its own' : message,
+      says: ownWords[code] ?? message,
     })),
     ...keysGivenTwice(document).map(({ at, name }) => ({
       line: lines.linePos(at).line,
       says: `${JSON.stringify(name)} is there twice`,
     })),
   ]
-  if (mistakes.length > 0) return { mistakes: withOddSpaces(text, mistakes) }
+}
 
+function locate(document: Document, value: unknown, lines: LineCounter): LocatedText {
   const nodeAt = (path: Path): unknown => (path.length === 0 ? document.contents : document.getIn(path, true))
   const keyAt = (path: Path): unknown => {
     const above = path.length === 0 ? undefined : nodeAt(path.slice(0, -1))
     return isMap(above) ? above.items.find(({ key }) => isScalar(key) && key.value === path.at(-1))?.key : undefined
   }
   return {
-    value: document.toJS(),
+    value,
     lineOf(path) {
       for (let length = path.length; length >= 0; length--) {
         const part = path.slice(0, length)
@@ -72,7 +122,7 @@ function locatedDocument(text: string): ReturnType<typeof locatedText> {
 /**
  * The parser's own check compares each key with every other, which takes minutes in a large file.
  */
-function keysGivenTwice(document: ReturnType<typeof parseDocument>): readonly { at: number; name: unknown }[] {
+function keysGivenTwice(document: Document): readonly { at: number; name: unknown }[] {
   const found: { at: number; name: unknown }[] = []
   visit(document, {
     Map(_, { items }) {

@@ -1,59 +1,70 @@
-// Lists the apps and pods in a group.
-import type { Kind } from './definition.ts'
-import { absolute } from './definition.ts'
+// Lists the apps, pods and groups in a group.
 import type { Definition, Group } from './groups.ts'
+import { absolute, groupOf, groupsAround } from './ids.ts'
+import { LocatedValue } from './located-value.ts'
+import type { Kind } from './rules/interpret.ts'
+import type { GroupSettings } from './rules/settings.ts'
 
 export interface AppOrPod {
   readonly kind: Kind
   readonly id: string
   /** As Marathon returned it. */
   readonly definition: Definition
-  /** Ids that must run first: its own dependencies and those of the groups around it. */
+  /** What must run first. Groups depend only on groups: those ids end in a slash. */
   readonly dependsOn: readonly string[]
 }
 
-/** By id. */
-export function appsAndPodsIn(root: Group): readonly AppOrPod[] {
-  return walk(root, []).toSorted((a, b) => (a.id < b.id ? -1 : 1))
+/** What Marathon, a backup or some files define. */
+export interface AppsAndGroups<T extends AppOrPod = AppOrPod> {
+  readonly apps: readonly T[]
+  readonly groups: readonly GroupSettings[]
 }
 
-function walk(group: Group, around: readonly string[]): readonly AppOrPod[] {
-  const inherited = [...around, ...group.dependencies.map(id => resolved(id, group.id))]
-  const held = (kind: Kind, definition: Definition): AppOrPod => {
-    const id = absolute(definition.id)
-    const { dependencies } = definition
-    const own = (Array.isArray(dependencies) ? dependencies : []).filter(each => typeof each === 'string')
-    return { kind, id, definition, dependsOn: [...inherited, ...own.map(each => resolved(each, parentOf(id)))] }
-  }
-  return [
-    ...group.apps.map(app => held('app', app)),
-    ...group.pods.map(({ spec }) => held('pod', spec)),
-    ...group.groups.flatMap(inner => walk(inner, inherited)),
-  ]
+/** By id, and each once: Marathon lists a group twice that was named by a path. */
+export function contentsOf(root: Group): AppsAndGroups {
+  const all = flattened(root)
+  const groups = byId(all).map(({ id, enforceRole, dependencies }) => ({
+    id,
+    enforceRole,
+    dependencies: dependencies.map(other => absolute(other, id)),
+  }))
+  const member = (kind: Kind, definition: Definition) => ({ kind, id: absolute(definition.id), definition })
+  const members = all.flatMap(({ apps, pods }) => [
+    ...apps.map(app => member('app', app)),
+    ...pods.map(({ spec }) => member('pod', spec)),
+  ])
+  return { apps: withDependencies(byId(members), groups), groups }
 }
 
-const parentOf = (id: string): string => id.slice(0, id.lastIndexOf('/')) || '/'
+export const appsAndPodsIn = (root: Group): readonly AppOrPod[] => contentsOf(root).apps
 
-/** `../db` of `/shop/web` is `/db` (mesosphere/marathon PathId.canonicalPath). */
-function resolved(id: string, base: string): string {
-  if (id.startsWith('/')) return id
-  const parts = base.split('/').filter(part => part !== '')
-  for (const part of id.split('/')) {
-    if (part === '..') parts.pop()
-    else if (part !== '.' && part !== '') parts.push(part)
-  }
-  return `/${parts.join('/')}`
+const flattened = (group: Group): readonly Group[] => [group, ...group.groups.flatMap(flattened)]
+
+const byId = <T extends { readonly id: string }>(all: readonly T[]): readonly T[] =>
+  [...new Map(all.map(each => [each.id, each])).values()].toSorted((a, b) => (a.id < b.id ? -1 : 1))
+
+/** Adds their own dependencies and those of the groups around them. Of two groups with one id, the later counts. */
+export function withDependencies<T extends { readonly id: string; readonly definition: unknown }>(
+  apps: readonly T[],
+  groups: readonly GroupSettings[],
+): readonly (T & Pick<AppOrPod, 'dependsOn'>)[] {
+  const ofGroup = new Map(groups.flatMap(({ id, dependencies }) => (dependencies ? [[id, dependencies] as const] : [])))
+  return apps.map(app => {
+    const inherited = groupsAround(app.id).flatMap(group => ofGroup.get(group) ?? [])
+    const own = dependenciesOf(new LocatedValue(app.definition), groupOf(app.id))
+    return { ...app, dependsOn: [...inherited.map(id => `${id}/`), ...own] }
+  })
 }
 
-/** `/shop` contains itself, `/shop/web` and `/shop/eu/web`; `/` contains all. */
-export const isWithin = (id: string, group: string): boolean =>
-  group === '/' || id === group || id.startsWith(`${group}/`)
+export const dependenciesOf = (top: LocatedValue, base: string | undefined): readonly string[] =>
+  top.at('dependencies').items.flatMap(({ text }) => (text === undefined ? [] : absolute(text, base)))
 
-/** `/` first. */
-export const groupIds = (group: Group): readonly string[] => [group.id, ...group.groups.flatMap(groupIds)]
-
-/** This setting is not part of an app, so it is not restored with the apps. */
-export const groupsThatEnforceRoles = (group: Group): readonly string[] => [
-  ...(group.enforceRole ? [group.id] : []),
-  ...group.groups.flatMap(groupsThatEnforceRoles),
-]
+/** The names of those that both state, and that differ. */
+export function differingSettings(one: GroupSettings, other: GroupSettings): readonly string[] {
+  const text = (value: boolean | readonly string[]) =>
+    String(typeof value === 'boolean' ? value : [...new Set(value)].toSorted())
+  return (['dependencies', 'enforceRole'] as const).filter(name => {
+    const [a, b] = [one[name], other[name]]
+    return a !== undefined && b !== undefined && text(a) !== text(b)
+  })
+}

@@ -1,10 +1,14 @@
 // Reads, creates, changes and removes a single app or pod in Marathon.
+
 import { z } from 'zod'
-import { refusal } from '../http/refusal.ts'
-import { readJson, type Service, type ServiceAnswer } from '../http/service.ts'
-import type { Kind } from './definition.ts'
+import { readJson, type Service, UnexpectedAnswer } from '../http/service.ts'
+import { beginDeployment } from './begin-deployment.ts'
+import type {} from './definition.ts'
+import { asMarathonShows } from './definition.ts'
 import { type Definition, definition } from './groups.ts'
 import { deployments } from './marathon.ts'
+import type { Kind } from './rules/interpret.ts'
+import type { MarathonSettings } from './rules/settings.ts'
 
 const folder: { readonly [K in Kind]: string } = { app: '/v2/apps', pod: '/v2/pods' }
 
@@ -26,31 +30,51 @@ export async function currentDefinition(marathon: Service, kind: Kind, id: strin
  * since 1.5).
  * @throws UnexpectedAnswer with Marathon's reason, e.g. the deployment that holds the lock
  */
-export async function putDefinition(
+export function putDefinition(
   marathon: Service,
   kind: Kind,
   wanted: Definition,
-  isNew: boolean,
+  current: Definition | undefined,
+  settings: MarathonSettings,
 ): Promise<string> {
-  const body = JSON.stringify(wanted)
-  if (kind === 'pod' && isNew)
-    return begun(marathon, folder.pod, await marathon.ask({ path: folder.pod, method: 'POST', body }))
-  const path = `${pathOf(kind, wanted.id)}${kind === 'app' ? '?partialUpdate=false' : ''}`
-  return begun(marathon, path, await marathon.ask({ path, method: 'PUT', body }))
+  const path = pathOf(kind, wanted.id)
+  if (kind === 'pod') return beginDeployment(marathon, current ? 'PUT' : 'POST', current ? path : folder.pod, wanted)
+  if (wanted.executorResources) {
+    // `partialUpdate=false` drops them. A partial update that names every field does the same, and keeps them.
+    const whole = { ...emptied, ...asMarathonShows(kind, wanted, settings) }
+    if (!current) return beginDeployment(marathon, 'POST', folder.app, whole)
+    if (Object.keys(asMarathonShows(kind, current, settings)).every(name => name in whole))
+      return beginDeployment(marathon, 'PUT', path, whole)
+  }
+  return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wanted)
 }
 
-/** Keeps everything else. Returns the deployment. @throws UnexpectedAnswer like `putDefinition` */
-export const setInstances = (marathon: Service, id: string, instances: number): Promise<string> =>
-  changeApp(marathon, id, { instances })
+/** What a partial update can remove. */
+const emptied = {
+  args: [],
+  constraints: [],
+  dependencies: [],
+  fetch: [],
+  healthChecks: [],
+  readinessChecks: [],
+  env: {},
+  secrets: {},
+}
+
+/**
+ * Keeps everything else: these two fields would get lost if they weren't named (AppConversion.scala).
+ * Returns the deployment. @throws UnexpectedAnswer like `putDefinition`
+ */
+export const setInstances = (
+  marathon: Service,
+  { id, executorResources, resourceLimits }: Definition,
+  instances: number,
+): Promise<string> =>
+  beginDeployment(marathon, 'PUT', pathOf('app', id), { instances, executorResources, resourceLimits })
 
 /** Returns the deployment. @throws UnexpectedAnswer like `putDefinition` */
 export const setVersion = (marathon: Service, id: string, version: string): Promise<string> =>
-  changeApp(marathon, id, { version })
-
-async function changeApp(marathon: Service, id: string, change: object): Promise<string> {
-  const path = pathOf('app', id)
-  return begun(marathon, path, await marathon.ask({ path, method: 'PUT', body: JSON.stringify(change) }))
-}
+  beginDeployment(marathon, 'PUT', pathOf('app', id), { version })
 
 /** Marathon keeps the last 50 versions, `--zk_max_versions`. @throws UnexpectedAnswer */
 export async function definitionAt(marathon: Service, id: string, version: string): Promise<Definition> {
@@ -92,28 +116,17 @@ export async function runningTasks(marathon: Service, id: string): Promise<reado
 }
 
 /** Left to itself, Marathon ends the deployments that lock an app (AppsResource.delete). @throws UnexpectedAnswer like `putDefinition` */
-export async function removeDefinition(marathon: Service, kind: Kind, id: string): Promise<string> {
-  const path = `${pathOf(kind, id)}?force=false`
-  return begun(marathon, path, await marathon.ask({ path, method: 'DELETE' }))
-}
-
-const result = z.object({ deploymentId: z.string() })
-
-/** For pods only a header names the deployment. */
-function begun(marathon: Service, path: string, answer: ServiceAnswer): string {
-  if (answer.status < 200 || answer.status > 202) throw refusal(marathon, path, answer)
-  const named = answer.headers['marathon-deployment-id'] ?? answer.headers['x-marathon-deployment-id']
-  return named ?? readJson(marathon, path, { ...answer, status: 200 }, result).deploymentId
-}
+export const removeDefinition = (marathon: Service, kind: Kind, id: string): Promise<string> =>
+  beginDeployment(marathon, 'DELETE', `${pathOf(kind, id)}?force=false`)
 
 /**
  * Starts a deployment back to the state before (mesosphere/marathon DeploymentsResource.cancel).
  * @throws UnexpectedAnswer
  */
 export async function rollBackDeployment(marathon: Service, id: string): Promise<void> {
-  const path = `/v2/deployments/${encodeURIComponent(id)}`
-  const answer = await marathon.ask({ path, method: 'DELETE' })
-  if (answer.status !== 404) begun(marathon, path, answer)
+  await beginDeployment(marathon, 'DELETE', `/v2/deployments/${encodeURIComponent(id)}`).catch(error => {
+    if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
+  })
 }
 
 /** Ids of active deployments that change it. */

@@ -34,12 +34,6 @@ export async function marathonRuns(marathon: Service): Promise<true> {
 /** Of what `leader` names; undefined if nobody leads. */
 export const addressOf = (leader: string | null): string | undefined => leader?.replace(/:\d+$/, '') || undefined
 
-const config = z.object({ marathon_config: z.object({ mesos_role: z.string().optional() }).default({}) })
-
-/** The role whose resources Marathon uses; undefined if it has none of its own. */
-export const ownRole = async (marathon: Service): Promise<string | undefined> =>
-  (await askJson(marathon, '/v2/info', config)).marathon_config.mesos_role
-
 const affected = z.array(z.string()).default([])
 const deployment = z.object({
   id: z.string(),

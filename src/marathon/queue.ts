@@ -9,6 +9,11 @@ const queue = z.object({
       app: id.optional(),
       pod: id.optional(),
       since: z.string().optional(),
+      processedOffersSummary: z
+        .object({
+          rejectSummaryLastOffers: z.array(z.object({ reason: z.string(), declined: z.number() })).default([]),
+        })
+        .optional(),
       delay: z.object({ overdue: z.boolean(), timeLeftSeconds: z.number().default(0) }),
     }),
   ),
@@ -20,15 +25,25 @@ export interface Queued {
   readonly since: Date | undefined
   /** `for-offers`: no agent offers what it needs. `after-failures`: instances ended too soon, so the next one starts later. */
   readonly waits: 'for-offers' | 'after-failures'
+  /** Why Marathon declined the offers that came closest, such as `InsufficientCpus`. */
+  readonly declinedFor?: string
 }
 
 /** mesosphere/marathon docs/docs/rest-api, `/v2/queue`. @throws UnexpectedAnswer */
 export async function queued(marathon: Service): Promise<readonly Queued[]> {
   const { queue: all } = await askBigJson(marathon, '/v2/queue', queue)
-  return all.flatMap(({ app, pod, since, delay }) => {
+  return all.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {
     const what = app ?? pod
     if (!what) return []
     const waits = delay.overdue ? 'for-offers' : 'after-failures'
-    return [{ id: what.id, since: since === undefined ? undefined : new Date(since), waits }]
+    const last = processedOffersSummary?.rejectSummaryLastOffers.findLast(({ declined }) => declined > 0)
+    return [
+      {
+        id: what.id,
+        since: since === undefined ? undefined : new Date(since),
+        waits,
+        ...(last && { declinedFor: last.reason }),
+      },
+    ]
   })
 }

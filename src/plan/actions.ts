@@ -200,6 +200,16 @@ export const action = z.discriminatedUnion('do', [
   }),
   /** `was` is null for an app that `start-beside` of the same run created. */
   z.strictObject({ do: z.literal('remove-app'), ...app, was: line.nullable() }),
+  /** Creates a Marathon group, or changes its settings. `within`: seconds to wait until Marathon takes the change. */
+  z.strictObject({
+    do: z.literal('put-group'),
+    id: appId,
+    enforceRole: z.boolean().exactOptional(),
+    dependencies: z.array(appId).readonly().exactOptional(),
+    within: z.number(),
+  }),
+  /** Only if no app or pod is in it. */
+  z.strictObject({ do: z.literal('remove-group'), id: appId, within: z.number() }),
   /** Starts the new version of `beside` as an app of its own. `was` is the version of `beside`. */
   z.strictObject({
     do: z.literal('start-beside'),

@@ -10,6 +10,8 @@ export function describeAction(action: Action): readonly string[] {
     case 'put-app':
     case 'put-job':
     case 'remove-app':
+    case 'put-group':
+    case 'remove-group':
     case 'start-beside':
     case 'scale-app':
     case 'return-to-version':

@@ -1,11 +1,13 @@
 // All actions by name. A missing one does not compile.
 
 import { markAgentGone } from '../agents/mark-agent-gone.ts'
+import { putGroup, removeGroup } from '../apps/deploy/change-group.ts'
 import { putApp } from '../apps/deploy/put-app.ts'
 import { removeApp } from '../apps/deploy/remove-app.ts'
 import { returnToVersion } from '../apps/deploy/return-to-version.ts'
 import { scaleApp } from '../apps/deploy/scale-app.ts'
 import { startBeside } from '../apps/deploy/start-beside.ts'
+import { whenItFits } from '../apps/deploy/when-it-fits.ts'
 import { copyStopped, startAgain } from '../backup/objects/copy-stopped.ts'
 import { takeBackup } from '../backup/take-backup.ts'
 import { freeDisk } from '../disk/free-disk.ts'
@@ -40,11 +42,13 @@ export const performers: Performers<Action, World> = {
   'drain-agent': drainAgent,
   'deactivate-agent': deactivateAgent,
   'activate-agent': activateAgent,
-  'put-app': putApp,
-  'remove-app': removeApp,
-  'start-beside': startBeside,
-  'scale-app': scaleApp,
-  'return-to-version': returnToVersion,
+  'put-app': whenItFits(putApp),
+  'put-group': whenItFits(putGroup),
+  'remove-group': whenItFits(removeGroup),
+  'remove-app': whenItFits(removeApp),
+  'start-beside': whenItFits(startBeside),
+  'scale-app': whenItFits(scaleApp),
+  'return-to-version': whenItFits(returnToVersion),
   'put-job': putJob,
   'remove-job': removeJob,
   'remove-backup': removeBackup,

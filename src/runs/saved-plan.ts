@@ -104,7 +104,7 @@ export async function planAgain(world: World, { path, plan: saved, madeFrom }: S
   }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const now = await planFrom(world, options, saved.accepted)
+    const now = withGroupsAsSaved(saved, await planFrom(world, options, saved.accepted))
     const found = planDifferences(saved, now)
     if (found.length === 0) return limitDeletions(saved, now)
     if (differences.length === 0 || found.length < differences.length) differences = found
@@ -116,6 +116,13 @@ export async function planAgain(world: World, { path, plan: saved, madeFrom }: S
     again,
   )
 }
+
+const changesGroups = ({ parts }: DcosPlan['stages'][number]): boolean =>
+  parts.some(part => part.kind === 'step' && (part.action.do === 'put-group' || part.action.do === 'remove-group'))
+
+/** Plans from before 0.4 leave Marathon's groups alone, and still run. */
+const withGroupsAsSaved = (saved: DcosPlan, now: DcosPlan): DcosPlan =>
+  saved.stages.some(changesGroups) ? now : { ...now, stages: now.stages.filter(stage => !changesGroups(stage)) }
 
 const mostShown = 10
 

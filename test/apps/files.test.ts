@@ -1,5 +1,6 @@
 // App definitions in files: exported without noise, compared, and deployed by a plan that holds none of them.
 // @module-tag slow
+
 import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -8,9 +9,10 @@ import { planApply } from '../../src/apps/apply.ts'
 import { putApp } from '../../src/apps/deploy/put-app.ts'
 import { diffApps } from '../../src/apps/diff.ts'
 import { exportApps, exportedFiles } from '../../src/apps/export.ts'
-import { appsAndPodsIn } from '../../src/marathon/apps-in-groups.ts'
+import { contentsOf } from '../../src/marathon/apps-in-groups.ts'
 import { differingFields } from '../../src/marathon/definition.ts'
 import { group } from '../../src/marathon/groups.ts'
+import { dcosSettings } from '../../src/marathon/rules/settings.ts'
 import { fakeMarathon, withServices } from '../fake-apps.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { contextOf } from '../restore/restore-backup.ts'
@@ -44,7 +46,10 @@ const told = {
   tasksRunning: 2,
   deployments: [],
 }
-const root = group.parse({ id: '/', groups: [{ id: '/shop', apps: [told] }] })
+const root = {
+  ...contentsOf(group.parse({ id: '/', groups: [{ id: '/shop', apps: [told] }] })),
+  settings: dcosSettings,
+}
 
 test('an exported app has neither defaults nor what changes by itself, and is still the same app', () => {
   const [file] = exportedFiles(root, '/')
@@ -99,7 +104,7 @@ test('files are compared with what runs by app and field', async () => {
     'shop/new.json': { id: '/shop/new', cmd: 'x' },
   })
 
-  expect(diffApps(appsAndPodsIn(root), await readAppFiles([folder]))).toEqual({
+  expect(diffApps(root, await readAppFiles([folder]))).toEqual({
     added: ['/shop/new'],
     removed: [],
     changed: [{ id: '/shop/web', fields: ['mem'] }],
@@ -143,7 +148,7 @@ test('a deployment that stalls is rolled back', async () => {
   const marathon = fakeMarathon([])
   marathon.deploymentsLast = Number.POSITIVE_INFINITY
   const world = withServices(fakeWorld().world, { 8080: marathon })
-  const [held] = await readAppFiles([folder])
+  const [held] = (await readAppFiles([folder])).apps
   if (!held) throw new Error('no definition was read')
   const { file, sha256 } = held
 

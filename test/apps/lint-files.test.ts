@@ -6,7 +6,7 @@ import { lintFiles } from '../../src/apps/lint/command.ts'
 import { scratch } from '../scratch.ts'
 
 const app = (id: string) =>
-  JSON.stringify({ id, cmd: './serve', mem: 256, instances: 1, healthChecks: [{ protocol: 'TCP' }] })
+  JSON.stringify({ id, cmd: './serve', mem: 256, instances: 1, healthChecks: [{ protocol: 'TCP', portIndex: 0 }] })
 const allow = (id: string) => `exceptions: [{ rule: single-instance, app: ${id}, reason: it must not run twice }]`
 
 async function folderWith(files: Readonly<Record<string, string>>): Promise<string> {

@@ -1,4 +1,5 @@
 // Every rule of `apps lint` finds what it is for, and leaves a good definition alone.
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -12,6 +13,7 @@ import { rules } from '../../src/apps/lint/rules/index.ts'
 import { locatedText } from '../../src/formats/located-text.ts'
 import type { AgentOffers } from '../../src/mesos/agent-offers.ts'
 import fc from '../fast-check.ts'
+import { recordedSettings } from '../marathon/recordings.ts'
 
 const size = { cpus: 4, mem: 8192, disk: 100_000, gpus: 0 }
 const agent = (last: number, attributes: AgentOffers['attributes'], role = '*'): AgentOffers => ({
@@ -19,7 +21,12 @@ const agent = (last: number, attributes: AgentOffers['attributes'], role = '*'):
   attributes,
   resources: [[role, size]],
 })
-const clusterOf = (...agents: readonly AgentOffers[]): LiveCluster => ({ agents, role: 'slave_public' })
+const clusterOf = (...agents: readonly AgentOffers[]): LiveCluster => ({
+  agents,
+  apps: [],
+  groups: [],
+  settings: { ...recordedSettings, newGroupsEnforceRole: false },
+})
 
 /** Two private agents, and a public one. */
 const cluster = clusterOf(
@@ -51,6 +58,13 @@ const image = (name: string) => ({ container: { type: 'MESOS', docker: { image: 
 const examples: Readonly<Record<string, readonly [bad: object, fine: object]>> = {
   'invalid-id': [{ id: '/shop/versions' }, { id: '/versions/shop' }],
   'invalid-value': [{ env: { PORT: 80 } }, { env: { PORT: '80', KEY: { secret: 'key' } }, mem: 64.5 }],
+  'invalid-definition': [{ args: ['-v'] }, { args: [] }],
+  'breaks-marathon': [
+    { check: { exec: { command: { argv: ['true'] } } } },
+    { check: { exec: { command: { shell: 'true' } } } },
+  ],
+  'depends-on-cluster': [{ role: 'slave_public' }, { role: 'shop' }],
+  'not-as-written': [{ unreachableStrategy: 'default' }, { unreachableStrategy: 'disabled' }],
   'unknown-field': [{ DB_TOKEN: { secret: 'db' } }, { description: 'the shop' }],
   'invalid-constraint': [{ constraints: [['rack', 'NEAR']] }, { constraints: [['rack', 'GROUP_BY']] }],
   'accepted-resource-roles': [{ acceptedResourceRoles: ['gpu'] }, { acceptedResourceRoles: ['slave_public'] }],
@@ -119,8 +133,9 @@ test('every rule has an example', () => {
 test.each(Object.entries(examples))(
   '%s is found, and nothing is said of what only looks like it',
   (rule, [bad, fine]) => {
-    expect(findingsOf({ ...good, ...bad }).map(finding => finding.rule)).toContain(rule)
-    expect(findingsOf({ ...good, ...fine }).map(finding => finding.rule)).not.toContain(rule)
+    const known = rule === 'depends-on-cluster' ? 'unknown' : cluster
+    expect(findingsOf({ ...good, ...bad }, known).map(finding => finding.rule)).toContain(rule)
+    expect(findingsOf({ ...good, ...fine }, known).map(finding => finding.rule)).not.toContain(rule)
   },
 )
 
@@ -131,15 +146,19 @@ const racks = clusterOf(
   { ...agent(8, { rack: 'r2' }), resources: [['*', { ...size, mem: 64_000 }]] },
   agent(9, { public_ip: 'true' }, 'slave_public'),
 )
-const volume = (megabytes: number) => ({ containerPath: 'data', persistent: { size: megabytes } })
+const volume = (megabytes: number) => ({ containerPath: 'data', mode: 'RW', persistent: { size: megabytes } })
 const pod = (cpus: number) => {
-  const container = { exec: { command: { shell: './run' } }, resources: { cpus, mem: 64 }, healthCheck: { http: {} } }
+  const container = {
+    exec: { command: { shell: './run' } },
+    resources: { cpus, mem: 64 },
+    healthCheck: { exec: { command: { shell: './ask' } } },
+  }
   return {
     containers: [
       { name: 'a', ...container },
       { name: 'b', ...container },
     ],
-    scaling: { instances: 2 },
+    scaling: { kind: 'fixed', instances: 2 },
   }
 }
 
@@ -209,7 +228,7 @@ test.each(Object.entries(placements))('%s: the app would wait forever', (_, [bad
 test.each([
   ['the role of Marathon itself', {}, ['slave_public'], cluster],
   ['its own role', { role: 'dev' }, ['*', 'dev'], 'unknown'],
-  ['the role of its group', { id: '/dev/web' }, ['dev'], cluster],
+  ['the role of its group', { id: '/dev/web' }, ['dev'], { ...cluster, settings: recordedSettings }],
   ['any role, as long as nobody knows which one Marathon has', {}, ['dev'], 'unknown'],
 ] as const)('an app may accept resources of %s', (_, definition, acceptedResourceRoles, seen) => {
   const found = findingsOf({ ...good, ...definition, acceptedResourceRoles }, seen)
@@ -221,8 +240,8 @@ test('an app with a role of its own can’t accept that of Marathon, nor can a p
   const placement = { acceptedResourceRoles: ['slave_public'] }
   const wrong = { rule: 'accepted-resource-roles', suggestion: 'accept only "*" or "dev"' }
 
-  expect(findingsOf({ ...good, role: 'dev', ...placement }, 'unknown')).toMatchObject([wrong])
-  expect(findingsOf({ ...pod(1), id: '/pod', role: 'dev', scheduling: { placement } })).toMatchObject([wrong])
+  expect(findingsOf({ ...good, id: '/dev/web', role: 'dev', ...placement }, 'unknown')).toMatchObject([wrong])
+  expect(findingsOf({ ...pod(1), id: '/dev/pod', role: 'dev', scheduling: { placement } })).toMatchObject([wrong])
 })
 
 test('an app without instances, or with placeholders, waits for no agent', () => {
@@ -279,12 +298,13 @@ describe('published definitions', () => {
       'an upgrade strategy': 'deployment-stops-everything',
     }
 
-    const expected = [...Object.values(advice), 'download-can-change']
+    // Marathon 1.11 refuses half an upgradeStrategy.
+    const expected = [...Object.values(advice), 'download-can-change', 'invalid-value']
     expect(rulesFor('app-server-testing').toSorted()).toEqual(expected.toSorted())
   })
 
   test('its production version has only the unchecked download, and the secret that stands outside of env', () => {
-    expect(rulesFor('app-server-production')).toEqual(['download-can-change', 'unknown-field'])
+    expect(rulesFor('app-server-production')).toEqual(['download-can-change', 'unknown-field', 'depends-on-cluster'])
   })
 })
 
@@ -316,6 +336,7 @@ test('apps in groups, pods and lists of apps are found', () => {
   const group = { id: '/team', groups: [{ id: 'a', apps: [{ ...good, id: 'web', instances: 1 }] }], pods: [pod] }
 
   expect(findingsOf(group).map(({ app, path, rule }) => [app, path, rule])).toEqual([
+    ['/team', 'pods', 'not-as-written'],
     ['/pod', 'pods[0].containers[0]', 'no-health-check'],
     ['/pod', 'pods[0].containers[0].resources.mem', 'too-little-memory'],
     ['/team/a/web', 'groups[0].apps[0].instances', 'single-instance'],

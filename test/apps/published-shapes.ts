@@ -90,7 +90,8 @@ export const shapes: Readonly<Record<string, Shape>> = {
       },
       healthChecks: [http],
     },
-    right: ['secret-in-environment'],
+    // The volume names no driver.
+    right: ['secret-in-environment', 'invalid-definition'],
   },
   'a monitoring agent on every node': {
     definition: {
@@ -150,7 +151,8 @@ export const shapes: Readonly<Record<string, Shape>> = {
       volumes: [{ name: 'v', secret: 'key' }],
       containers: [{ name: 'main', resources: { cpus: 0.1, mem: 64 }, exec: { command: { shell: './run' } } }],
     },
-    right: ['single-instance', 'no-health-check'],
+    // No container mounts the volume.
+    right: ['single-instance', 'no-health-check', 'depends-on-cluster', 'invalid-definition'],
   },
   'a template that is filled in before': {
     definition: {
@@ -221,7 +223,13 @@ export const shapes: Readonly<Record<string, Shape>> = {
       upgradeStrategy: { minimumHealthCapacity: 0 },
       healthChecks: [{ ...http, intervalSeconds: 2, maxConsecutiveFailures: 3 }],
     },
-    right: ['too-little-memory', 'single-instance', 'deployment-stops-everything', 'impatient-health-check'],
+    right: [
+      'too-little-memory',
+      'single-instance',
+      'deployment-stops-everything',
+      'impatient-health-check',
+      'invalid-value',
+    ],
   },
   'a GPU job': {
     definition: {
@@ -306,6 +314,7 @@ export const shapes: Readonly<Record<string, Shape>> = {
       secrets: { key: { source: 'data/key' } },
       labels: { DCOS_PACKAGE_FRAMEWORK_NAME: 'data', MARATHON_SINGLE_INSTANCE_APP: 'true' },
     },
-    right: [],
+    // The label needs both parts of upgradeStrategy to be 0.
+    right: ['depends-on-cluster', 'invalid-definition', 'invalid-definition'],
   },
 }

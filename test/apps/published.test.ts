@@ -1,10 +1,12 @@
 // `apps lint` over 200 definitions: 25 shapes that people publish, in the 8 forms in which they store them.
+
 import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { parseDefinitions } from '../../src/apps/files.ts'
 import { noExceptions } from '../../src/apps/lint/exceptions.ts'
 import { lint } from '../../src/apps/lint/lint.ts'
 import { rules } from '../../src/apps/lint/rules/index.ts'
+import { recordedSettings } from '../marathon/recordings.ts'
 import { shapes } from './published-shapes.ts'
 
 const pretty = (value: unknown) => JSON.stringify(value, null, 2)
@@ -19,7 +21,12 @@ const forms: Readonly<Record<string, (definition: object) => string>> = {
   'a list.json': definition => pretty([definition]),
   'of GET app.json': definition => pretty({ app: { ...told, ...definition } }),
   'of GET groups.json': definition =>
-    pretty({ id: '/', groups: [{ id: '/x', ['containers' in definition ? 'pods' : 'apps']: [definition] }] }),
+    pretty({
+      id: '/',
+      version: told.version,
+      pods: [],
+      groups: [{ id: '/x', ['containers' in definition ? 'pods' : 'apps']: [definition] }],
+    }),
 }
 
 const rulesIn = (file: string, text: string): readonly string[] => {
@@ -45,13 +52,17 @@ test('on a cluster that can run them all, no agent is missed', () => {
     const source = { file: 'app.json', text: pretty(definition) }
     const located = parseDefinitions(source.file, source.text)
     if ('mistakes' in located) throw new Error(located.mistakes[0]?.says)
-    return lint({ ...source, ...located }, noExceptions, { agents, role: 'slave_public' }).findings
+    return lint({ ...source, ...located }, noExceptions, {
+      agents,
+      apps: [],
+      groups: [],
+      settings: { ...recordedSettings, newGroupsEnforceRole: false },
+    }).findings
   })
 
-  expect(found.filter(({ severity }) => severity === 'error').map(({ rule }) => rule)).toEqual([
-    'invalid-id',
-    'invalid-value',
-  ])
+  expect(found.filter(({ severity }) => severity === 'error').map(({ rule }) => rule)).toEqual(
+    Object.values(shapes).flatMap(({ right }) => right.filter(rule => rule.startsWith('invalid-'))),
+  )
 })
 
 test('hardly any finding is wrong, and none of severity error', () => {
@@ -70,7 +81,9 @@ test('hardly any finding is wrong, and none of severity error', () => {
   ).toMatchInlineSnapshot(`
     {
       "accepted-resource-roles": "0 right, 0 wrong",
+      "breaks-marathon": "0 right, 0 wrong",
       "credentials-in-url": "1 right, 0 wrong",
+      "depends-on-cluster": "2 right, 0 wrong",
       "deployment-cannot-proceed": "0 right, 0 wrong",
       "deployment-stops-everything": "1 right, 0 wrong",
       "docker-containerizer": "8 right, 0 wrong",
@@ -82,10 +95,12 @@ test('hardly any finding is wrong, and none of severity error', () => {
       "image-without-tag": "2 right, 0 wrong",
       "impatient-health-check": "1 right, 0 wrong",
       "invalid-constraint": "0 right, 0 wrong",
+      "invalid-definition": "4 right, 0 wrong",
       "invalid-id": "1 right, 0 wrong",
-      "invalid-value": "1 right, 0 wrong",
+      "invalid-value": "2 right, 0 wrong",
       "no-agent-fits": "0 right, 0 wrong",
       "no-health-check": "5 right, 1 wrong",
+      "not-as-written": "0 right, 0 wrong",
       "old-field": "1 right, 0 wrong",
       "relative-id": "0 right, 0 wrong",
       "secret-in-environment": "2 right, 0 wrong",

@@ -1,8 +1,10 @@
 // What a tree of groups holds, and in which order it can run.
+
 import { describe, expect, test } from 'vitest'
 import { dependenciesFirst } from '../../src/cluster/dependencies.ts'
-import { appsAndPodsIn, groupIds, isWithin } from '../../src/marathon/apps-in-groups.ts'
+import { appsAndPodsIn, contentsOf } from '../../src/marathon/apps-in-groups.ts'
 import { group } from '../../src/marathon/groups.ts'
+import { isWithin } from '../../src/marathon/ids.ts'
 
 const root = group.parse({
   id: '/',
@@ -27,11 +29,11 @@ test('apps and pods are found with their definitions, pods by their spec, in the
     'app /top',
   ])
   expect(held[1]?.definition).toEqual({ id: '/shop/pod', containers: [] })
-  expect(groupIds(root)).toEqual(['/', '/shop'])
+  expect(contentsOf(root).groups.map(({ id }) => id)).toEqual(['/', '/shop'])
 })
 
 test('an app depends on what it names, as a path from its group, and on what its groups name', () => {
-  expect(appsAndPodsIn(root).find(({ id }) => id === '/shop/web')?.dependsOn).toEqual(['/queue', '/db', '/shop/cache'])
+  expect(appsAndPodsIn(root).find(({ id }) => id === '/shop/web')?.dependsOn).toEqual(['/queue/', '/db', '/shop/cache'])
 })
 
 test('a group holds itself and what is below it, not what begins alike', () => {

@@ -27,7 +27,10 @@ const groups = {
       id: '/shop',
       enforceRole: true,
       dependencies: [],
-      apps: [app('/shop/web', { env: { PASSWORD: 'hunter2' }, dependencies: ['/shop/db'] }), app('/shop/db')],
+      apps: [
+        app('/shop/web', { role: '*', env: { PASSWORD: 'hunter2' }, dependencies: ['/shop/db'] }),
+        app('/shop/db'),
+      ],
       pods: [{ id: '/shop/pod', spec: { id: '/shop/pod', containers: [] } }],
     },
   ],
@@ -57,6 +60,7 @@ describe('Marathon', () => {
     const made = await plan()
 
     expect(actionsOf(made)).toMatchObject([
+      { do: 'put-group', id: '/shop', enforceRole: true },
       { do: 'put-app', id: '/shop/db', was: null },
       { do: 'put-app', kind: 'pod', id: '/shop/pod', was: null },
       { do: 'put-app', id: '/shop/web', was: 'v1', source: { backup: manifest.backup } },
@@ -66,7 +70,7 @@ describe('Marathon', () => {
     expect(made.notes).toContain('Will update: /shop/web: env; its task is replaced.')
   })
 
-  test('only one group of it is looked at, where that is asked; what its settings lose is said', async () => {
+  test('only one group of it is looked at, where that is asked; its settings are restored, too', async () => {
     const { plan } = await setUp({ 'marathon/groups.json': groups }, [app('/new')])
 
     const made = await plan({ only: { what: 'marathon', group: '/shop' } })
@@ -75,8 +79,8 @@ describe('Marathon', () => {
       '/shop/db',
       '/shop/pod',
       '/shop/web',
+      '/shop',
     ])
-    expect(made.notes.at(-1)).toContain('To keep enforceRole, create /shop')
   })
 
   test('a group that the backup has not is refused, with those it has', async () => {

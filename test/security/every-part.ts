@@ -43,6 +43,8 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'activate-agent': { do: 'activate-agent', node: 'a1', id: '68f22737-S0' },
   'restart-node': { do: 'restart-node', node: 'm1', role: 'master' },
   'put-app': { do: 'put-app', kind: 'app', id: '/shop/queue', source, was: '2026-11-20', within: 60 },
+  'put-group': { do: 'put-group', id: '/shop', enforceRole: false, dependencies: ['/store'], within: 60 },
+  'remove-group': { do: 'remove-group', id: '/shop', within: 60 },
   'remove-app': { do: 'remove-app', kind: 'app', id: '/shop/queue', was: '2026-11-20', within: 60 },
   'start-beside': {
     do: 'start-beside',

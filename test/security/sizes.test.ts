@@ -23,6 +23,7 @@ import { openObject } from '../../src/store/open-object.ts'
 import { parseSrvr } from '../../src/zookeeper/session/four-letter.ts'
 import { readZnodes } from '../../src/zookeeper/walk/read-znodes.ts'
 import { fakeWorld } from '../fake-world.ts'
+import { recordedSettings } from '../marathon/recordings.ts'
 import { scratch } from '../scratch.ts'
 import { contentOf } from '../store/content-of.ts'
 
@@ -154,7 +155,14 @@ test.each<[what: string, apps: readonly object[]]>([
   if ('mistakes' in located) throw new Error('this is JSON')
   const before = process.cpuUsage()
 
-  expect(lint({ file: 'apps.json', ...located }, noExceptions, { agents, role: '*' }).workloads).toBe(apps.length)
+  expect(
+    lint({ file: 'apps.json', ...located }, noExceptions, {
+      agents,
+      apps: [],
+      groups: [],
+      settings: { ...recordedSettings, newGroupsEnforceRole: false },
+    }).workloads,
+  ).toBe(apps.length)
 
   expect(process.cpuUsage(before).user / 1e6).toBeLessThan(5)
 })

@@ -2,7 +2,7 @@
 
 import { isObject, type Json } from '../../base/same-json.ts'
 import type { AppOrPod } from '../../marathon/apps-in-groups.ts'
-import { definitionOf, instancesOf } from '../../marathon/definition.ts'
+import { asMarathonShows, instancesOf } from '../../marathon/definition.ts'
 import type { Definition } from '../../marathon/groups.ts'
 import { labelOf } from './side-by-side.ts'
 
@@ -10,12 +10,11 @@ const groupLabel = 'HAPROXY_DEPLOYMENT_GROUP'
 
 /** Undefined if it can. `all`: everything that runs. */
 export function whyNotBeside(wanted: AppOrPod, living: AppOrPod, all: readonly AppOrPod[]): string | undefined {
-  const [then, now] = [definitionOf(wanted.definition), definitionOf(living.definition)]
-  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks, ipAddress } = then
+  const [then, now] = [asMarathonShows('app', wanted.definition), asMarathonShows('app', living.definition)]
+  const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = then
   const group = labelOf(now, groupLabel)
   const other = all.find(({ id, definition }) => id !== living.id && labelOf(definition, groupLabel) === group)
   const mapped = isObject(container) ? listOf(container.portMappings) : []
-  const volumes = isObject(container) ? listOf(container.volumes) : []
   const [before, after] = [instancesOf('app', now), instancesOf('app', then)]
   if (wanted.kind === 'pod') return 'Marathon-LB does not serve pods'
   if (![then, now].every(isServed)) return 'Marathon-LB does not serve it: it has no label HAPROXY_GROUP'
@@ -28,9 +27,8 @@ export function whyNotBeside(wanted: AppOrPod, living: AppOrPod, all: readonly A
     return 'its label MARATHON_SINGLE_INSTANCE_APP forbids a second instance'
   if (listOf(healthChecks).length === 0)
     return "without a health check, dcosctl can't tell when the new version is ready"
-  if (volumes.some(volume => volume.persistent !== undefined) || isObject(residency))
-    return 'its persistent volumes stay with the old version'
-  if (isObject(ipAddress) || listOf(networks).some(({ mode }) => mode === 'container'))
+  if (isObject(residency)) return 'its persistent volumes stay with the old version'
+  if (listOf(networks).some(({ mode }) => mode === 'container'))
     return "its instances have their own IP addresses, so dcosctl can't find them in Marathon-LB"
   if (mapped.some(({ hostPort }) => isFixed(hostPort)) || (requirePorts === true && hasFixedPort(portDefinitions)))
     return "it uses a fixed port on the agent, so the new version can't run beside the old one"

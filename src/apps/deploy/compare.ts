@@ -4,18 +4,19 @@ import type { ComparedApp } from '../../../runbooks/deploy-apps.ts'
 import { refused } from '../../base/errors.ts'
 import type { AppOrPod } from '../../marathon/apps-in-groups.ts'
 import { differingFields, instancesOf, needsOf } from '../../marathon/definition.ts'
+import type { MarathonSettings } from '../../marathon/rules/settings.ts'
 import { versionOf } from './put-app.ts'
 
-/** `role`: Marathon's own. @throws DcosctlError REFUSED if one is an app here and a pod there */
+/** @throws DcosctlError REFUSED if one is an app here and a pod there */
 export function compareApps(
   wanted: readonly AppOrPod[],
   current: readonly AppOrPod[],
-  role: string | undefined,
+  settings: MarathonSettings,
 ): readonly ComparedApp[] {
   const now = new Map(current.map(held => [held.id, held]))
   const then = new Set(wanted.map(({ id }) => id))
   return [
-    ...wanted.map(held => compare(held, now.get(held.id), role)),
+    ...wanted.map(held => compare(held, now.get(held.id), settings)),
     ...current.filter(({ id }) => !then.has(id)).map(surplus),
   ]
 }
@@ -23,16 +24,22 @@ export function compareApps(
 function compare(
   { kind, id, definition, dependsOn }: AppOrPod,
   now: AppOrPod | undefined,
-  role: string | undefined,
+  settings: MarathonSettings,
 ): ComparedApp {
-  const app = { kind, id, dependsOn, instancesThen: instancesOf(kind, definition), needs: needsOf(definition, role) }
+  const app = {
+    kind,
+    id,
+    dependsOn,
+    instancesThen: instancesOf(kind, definition),
+    needs: needsOf(definition, settings, !now),
+  }
   if (!now) return { ...app, is: 'missing', fields: [], version: null, instancesNow: 0 }
   if (now.kind !== kind)
     throw refused(
       `${id} should be ${kind === 'app' ? 'an app' : 'a pod'}, but Marathon has ${now.kind === 'app' ? 'an app' : 'a pod'} with this id.`,
       `remove or rename the ${now.kind}, then make a new plan`,
     )
-  const fields = differingFields(kind, definition, now.definition)
+  const fields = differingFields(kind, definition, now.definition, settings)
   const is = fields.length === 0 ? 'same' : 'differs'
   return { ...app, is, fields, version: versionOf(now.definition), instancesNow: instancesOf(kind, now.definition) }
 }

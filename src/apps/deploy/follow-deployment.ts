@@ -1,9 +1,12 @@
 // Follows a Marathon deployment, which continues without us, to its end.
+
 import { setTimeout as wait } from 'node:timers/promises'
 import { because, Failed } from '../../base/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import { deploymentsOf } from '../../marathon/apps.ts'
+import { deployments } from '../../marathon/marathon.ts'
 import { deploymentProgress } from '../../marathon/unhealthy-apps.ts'
+import { waitingDeployments } from '../../marathon/waiting-deployments.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { sayTime } from '../../plan/say-time.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'
@@ -17,10 +20,12 @@ export class DeploymentStalled extends Failed {
   override readonly name = 'DeploymentStalled'
   /** How far it got. */
   readonly saw: string
+  readonly deployments: readonly string[]
 
-  constructor(saw: string) {
+  constructor(saw: string, deployments: readonly string[]) {
     super(`${saw}. It continues, and \`dcosctl run resume\` waits for it`)
     this.saw = saw
+    this.deployments = deployments
   }
 }
 
@@ -49,14 +54,22 @@ export async function followDeployments(world: World, app: OneApp, { signal, say
       underWay = []
       tell(`${id}: ${because(error)}`)
     }
-    if (performance.now() - begun > within * 1000) throw tooLong(app, underWay, told)
+    if (performance.now() - begun > within * 1000)
+      throw tooLong(app, underWay, [told, ...(await reasonsOf(world, underWay).catch(() => []))].join('; '))
     await wait(askEvery, undefined, { signal })
   }
+}
+
+async function reasonsOf(world: World, ids: readonly string[]): Promise<readonly string[]> {
+  const { marathon } = await leadingMarathon(world)
+  const running = (await deployments(marathon)).filter(({ id }) => ids.includes(id))
+  return (await waitingDeployments(marathon, running)).map(({ reason }) => reason)
 }
 
 const tooLong = ({ id, within }: OneApp, underWay: readonly string[], last: string): Error =>
   underWay.length > 0
     ? new DeploymentStalled(
         `the deployment ${underWay.join(', ')} of ${id} has not ended within ${sayTime(within)} (${last})`,
+        underWay,
       )
     : new Failed(`can't find out how the deployment of ${id} ended: ${last}`)

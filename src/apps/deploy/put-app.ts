@@ -1,10 +1,12 @@
 // Deploys one app or pod, and waits until that has ended.
 
 import { Failed } from '../../base/errors.ts'
+import type { StepContext } from '../../engine/ports.ts'
 import type { Service } from '../../http/service.ts'
 import { currentDefinition, deploymentsOf, putDefinition, rollBackDeployment } from '../../marathon/apps.ts'
 import { definitionOf, differingFields, instancesOf } from '../../marathon/definition.ts'
 import type { Definition } from '../../marathon/groups.ts'
+import { settingsForApp } from '../../marathon/live-settings.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'
 import type { Does } from '../../world/does.ts'
@@ -18,27 +20,39 @@ type PutApp = ActionOf<'put-app'>
 export const putApp: Does<'put-app'> = {
   async look(action, world) {
     const { kind, id, was, after } = action
-    const { wanted, current, underWay } = await see(action, world)
-    if (current && differingFields(kind, wanted, current).length === 0)
-      return underWay.length > 0 ? 'under-way' : 'in-place'
+    const { current, differs, underWay } = await see(action, world)
+    if (differs.length === 0) return underWay.length > 0 ? 'under-way' : 'in-place'
+    if (isHalfDone(current, differs)) return underWay.length > 0 ? 'under-way' : 'absent'
     const isExpected = after === undefined ? versionOf(current) === was : current && instancesOf(kind, current) === 0
     return isExpected ? 'absent' : { unclear: changedMeanwhile(id, was, versionOf(current)) }
   },
 
   async perform(action, world, context) {
     const { kind, id } = action
-    const { marathon, wanted, current } = await see(action, world)
-    if (!current || differingFields(kind, wanted, current).length > 0) {
-      const deployment = await putDefinition(marathon, kind, await toSend(action, marathon, wanted), !current)
-      context.say(`deployment ${deployment}`)
-    }
-    const following = followDeployments(world, action, context)
-    await (action.rollBack ? following.catch(error => rolledBack(action, world, error)) : following)
-    const { current: now } = await see(action, world)
-    const differs = now ? differingFields(kind, wanted, now) : ['it is not there']
+    let state = await see(action, world)
+    if (isHalfDone(state.current, state.differs)) await followDeployments(world, action, context)
+    else state = await deploy(action, world, context)
+    if (isHalfDone(state.current, state.differs)) state = await deploy(action, world, context)
+    const { wanted, differs } = state
     if (differs.length > 0) throw new Failed(`${id} in Marathon differs from ${origin(action)}: ${differs.join(', ')}`)
     return `${id} matches ${origin(action)}, instances: ${instancesOf(kind, wanted)}`
   },
+}
+
+/** Some updates lose `executorResources`; a second one sets them. */
+const isHalfDone = (current: Definition | undefined, differs: readonly string[]): boolean =>
+  differs.join() === 'executorResources' && !current?.executorResources
+
+/** Returns the state afterwards. */
+async function deploy(action: PutApp, world: World, context: StepContext): ReturnType<typeof see> {
+  const { marathon, settings, wanted, current, differs } = await see(action, world)
+  const own =
+    differs.length > 0
+      ? await putDefinition(marathon, action.kind, await toSend(action, marathon, wanted), current, settings)
+      : undefined
+  if (own) context.say(`deployment ${own}`)
+  await followDeployments(world, action, context).catch(error => rolledBack(action.rollBack && own, world, error))
+  return see(action, world)
 }
 
 async function toSend({ after }: PutApp, marathon: Service, wanted: Definition): Promise<Definition> {
@@ -48,27 +62,24 @@ async function toSend({ after }: PutApp, marathon: Service, wanted: Definition):
 
 const origin = ({ source }: PutApp): string => ('file' in source ? source.file : 'the backup')
 
-/** Marathon rolls back a deployment that is cancelled. @throws Error saying what was done */
-export async function rolledBack(
-  { kind, id }: Pick<PutApp, 'kind' | 'id'>,
-  world: World,
-  error: unknown,
-): Promise<never> {
-  if (!(error instanceof DeploymentStalled)) throw error
+/** Only the deployment that this step has started: any other may be somebody else's. @throws Error saying what was done */
+export async function rolledBack(own: string | undefined, world: World, error: unknown): Promise<never> {
+  if (!(error instanceof DeploymentStalled) || own === undefined || !error.deployments.includes(own)) throw error
   const { marathon } = await leadingMarathon(world)
-  const underWay = await deploymentsOf(marathon, kind, id)
-  for (const deployment of underWay) await rollBackDeployment(marathon, deployment)
+  await rollBackDeployment(marathon, own)
   throw new Failed(`${error.saw}. Marathon rolls it back`)
 }
 
 async function see({ kind, id, source }: PutApp, world: World) {
   const { marathon } = await leadingMarathon(world)
-  const [{ definition: wanted }, current, underWay] = await Promise.all([
+  const [{ definition: wanted }, current, underWay, settings] = await Promise.all([
     wantedApp(world, source, kind, id),
     currentDefinition(marathon, kind, id),
     deploymentsOf(marathon, kind, id),
+    settingsForApp(marathon, id),
   ])
-  return { marathon, wanted, current, underWay }
+  const differs = current ? differingFields(kind, wanted, current, settings) : ['it is not there']
+  return { marathon, settings, wanted, current, differs, underWay }
 }
 
 /** It changes with every change of a definition. */

@@ -23,7 +23,7 @@ export const scaleApp: Does<'scale-app'> = {
     const { marathon } = await leadingMarathon(world)
     const current = await currentDefinition(marathon, 'app', id)
     if (current && instancesOf('app', current) !== instances)
-      context.say(`deployment ${await setInstances(marathon, id, instances)}`)
+      context.say(`deployment ${await setInstances(marathon, current, instances)}`)
     await followDeployments(world, action, context)
     const now = await currentDefinition(marathon, 'app', id)
     if (!now || instancesOf('app', now) !== instances) throw new Failed(`${id} was not scaled to ${instances}`)

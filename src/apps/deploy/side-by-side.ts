@@ -1,8 +1,9 @@
 // The definitions of two versions of an app that Marathon-LB serves side by side. Pure.
 
 import { isObject, type Json } from '../../base/same-json.ts'
-import { definitionOf, startedAtLabel } from '../../marathon/definition.ts'
+import { asMarathonShows, startedAtLabel } from '../../marathon/definition.ts'
 import type { Definition } from '../../marathon/groups.ts'
+import { servicePortsIn } from '../../marathon/rules/networks.ts'
 
 /** On the new version while it runs beside the old one: the version of the old one. */
 export const replacesLabel = 'DCOSCTL_REPLACES'
@@ -31,17 +32,19 @@ export interface Beside {
   readonly was: string
 }
 
-/** The new version as an app of its own. It gets service ports of its own, and is served on those of the app that runs. */
+/** The new version, as Marathon would show it, as an app of its own. It gets service ports of its own, and is served on those of the app that runs. */
 export function besideDefinition(wanted: Definition, living: Definition, { id, instances, was }: Beside): Definition {
-  const { ports, portDefinitions, container, ...rest } = definitionOf(wanted)
-  const served = servicePortsOf(living).map((port, index) => [`HAPROXY_${index}_PORT`, String(port)])
+  const { portDefinitions, container, ...rest } = wanted
+  const served = servicePortsIn(asMarathonShows('app', living)).map(({ number: port }, index) => [
+    `HAPROXY_${index}_PORT`,
+    String(port),
+  ])
   const labels = { ...Object.fromEntries(served), ...(isObject(rest.labels) ? rest.labels : {}), [replacesLabel]: was }
   return {
     ...rest,
     id,
     instances,
     labels,
-    ...(Array.isArray(ports) ? { ports: ports.map(() => 0) } : {}),
     ...(Array.isArray(portDefinitions) ? { portDefinitions: portDefinitions.map(each => withPort(each, 'port')) } : {}),
     ...(container === undefined ? {} : { container: withFreePorts(container) }),
   }
@@ -60,12 +63,3 @@ const withLabels = (definition: Definition, labels: Readonly<Record<string, stri
   ...definition,
   labels: { ...(isObject(definition.labels) ? definition.labels : {}), ...labels },
 })
-
-/** In the order in which Marathon-LB counts them. */
-function servicePortsOf(living: Definition): readonly Json[] {
-  const { portDefinitions, container } = definitionOf(living)
-  const mapped = isObject(container) ? container.portMappings : undefined
-  if (Array.isArray(mapped) && mapped.length > 0)
-    return mapped.flatMap(each => (isObject(each) ? [each.servicePort ?? 0] : []))
-  return Array.isArray(portDefinitions) ? portDefinitions.flatMap(each => (isObject(each) ? [each.port ?? 0] : [])) : []
-}

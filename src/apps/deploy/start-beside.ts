@@ -2,7 +2,8 @@
 
 import { Failed } from '../../base/errors.ts'
 import { currentDefinition, deploymentsOf, putDefinition } from '../../marathon/apps.ts'
-import { differingFields } from '../../marathon/definition.ts'
+import { asMarathonShows, differingFields } from '../../marathon/definition.ts'
+import { settingsForApp } from '../../marathon/live-settings.ts'
 import type { ActionOf } from '../../plan/actions.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'
 import type { Does } from '../../world/does.ts'
@@ -15,10 +16,10 @@ import { wantedApp } from './wanted.ts'
 export const startBeside: Does<'start-beside'> = {
   async look(action, world) {
     const { id, beside, was } = action
-    const { old, current, wanted, underWay } = await see(action, world)
+    const { settings, old, current, wanted, underWay } = await see(action, world)
     if (versionOf(old) !== was) return { unclear: changedMeanwhile(beside, was, versionOf(old)) }
     if (!current) return underWay.length > 0 ? 'under-way' : 'absent'
-    const differs = differingFields('app', wanted, current)
+    const differs = differingFields('app', wanted, current, settings)
     if (differs.length > 0)
       return { unclear: `${id} is there already, and differs from the file: ${differs.join(', ')}` }
     return underWay.length > 0 ? 'under-way' : 'in-place'
@@ -26,12 +27,13 @@ export const startBeside: Does<'start-beside'> = {
 
   async perform(action, world, context) {
     const { id, beside } = action
-    const { marathon, old, current, wanted, underWay } = await see(action, world)
-    if (!current && underWay.length === 0) {
-      const deployment = await putDefinition(marathon, 'app', startedAfter(wanted, old, new Date()), true)
-      context.say(`deployment ${deployment}`)
-    }
-    await followDeployments(world, action, context).catch(error => rolledBack(action, world, error))
+    const { marathon, settings, old, current, wanted, underWay } = await see(action, world)
+    const own =
+      !current && underWay.length === 0
+        ? await putDefinition(marathon, 'app', startedAfter(wanted, old, new Date()), undefined, settings)
+        : undefined
+    if (own) context.say(`deployment ${own}`)
+    await followDeployments(world, action, context).catch(error => rolledBack(own, world, error))
     const { current: now } = await see(action, world)
     if (!now) throw new Failed(`${id} is not there: its deployment was rolled back`)
     return `${id} runs beside ${beside}`
@@ -40,12 +42,20 @@ export const startBeside: Does<'start-beside'> = {
 
 async function see({ id, beside, instances, was, source }: ActionOf<'start-beside'>, world: World) {
   const { marathon } = await leadingMarathon(world)
-  const [{ definition }, old, current, underWay] = await Promise.all([
+  const [{ definition }, old, current, underWay, settings] = await Promise.all([
     wantedApp(world, source, 'app', beside),
     currentDefinition(marathon, 'app', beside),
     currentDefinition(marathon, 'app', id),
     deploymentsOf(marathon, 'app', id),
+    settingsForApp(marathon, id),
   ])
   if (!old) throw new Failed(`${beside} is not there any more`)
-  return { marathon, old, current, underWay, wanted: besideDefinition(definition, old, { id, instances, was }) }
+  return {
+    marathon,
+    settings,
+    old,
+    current,
+    underWay,
+    wanted: besideDefinition(asMarathonShows('app', definition, settings), old, { id, instances, was }),
+  }
 }

@@ -3,14 +3,16 @@
 import { readBackupJson } from '../../backup/read-backup-json.ts'
 import { Failed, wrongUsage } from '../../base/errors.ts'
 import { readSmallFile } from '../../files/small-file.ts'
-import { type AppOrPod, appsAndPodsIn } from '../../marathon/apps-in-groups.ts'
+import { type AppOrPod, type AppsAndGroups, appsAndPodsIn, withDependencies } from '../../marathon/apps-in-groups.ts'
 import { definition, group } from '../../marathon/groups.ts'
+import { LocatedValue } from '../../marathon/located-value.ts'
 import type { BackupSource, DefinitionSource } from '../../plan/actions.ts'
+import { appId } from '../../plan/values.ts'
+import { quoteIfNeeded } from '../../ssh/quote.ts'
 import { sha256 } from '../../store/bytes.ts'
 import type { World } from '../../world/world.ts'
-import { definitionsIn } from '../definitions.ts'
+import { definitionsIn, groupBodiesIn, settingsOfGroup, standingAlone } from '../definitions.ts'
 import { largestFile, parseDefinitions } from '../files.ts'
-import { LocatedValue } from '../located-value.ts'
 
 /**
  * Plans never contain definitions, which may hold secrets. @throws Error if the source was changed
@@ -38,16 +40,28 @@ async function heldInFile({ file, sha256: wanted }: Extract<DefinitionSource, { 
     throw new Failed(`${file} was changed after the plan was made. Make a new plan`)
   const located = parseDefinitions(file, text)
   if ('mistakes' in located) throw new Failed(`${file} is neither JSON nor YAML`)
-  return appsInValue(located.value, file)
+  return contentsOfFile(located.value, file).apps
 }
 
-const a = (kind: AppOrPod['kind']): string => (kind === 'app' ? 'an app' : 'a pod')
-
 /** In the same form as those from Marathon. @throws DcosctlError USAGE for an id that Marathon would refuse */
-export const appsInValue = (value: unknown, file: string): readonly AppOrPod[] =>
-  definitionsIn(new LocatedValue(value)).map(({ kind, id, top }) => {
-    const { data: its } = definition.safeParse(top.value)
-    if (!its) throw wrongUsage(`The id of ${a(kind)} in ${file} is ${JSON.stringify(top.at('id').value) ?? 'missing'}.`)
-    const dependsOn = top.at('dependencies').items.flatMap(({ text }) => text ?? [])
-    return { kind, id, definition: { ...its, id }, dependsOn }
+export function contentsOfFile(value: unknown, file: string): AppsAndGroups {
+  const [found, bodies] = [definitionsIn(new LocatedValue(value)), groupBodiesIn(new LocatedValue(value))]
+  const wrong = [...found, ...bodies].find(
+    ({ kind, id }) => !appId.safeParse(id).success || (id === '/' && kind !== 'group'),
+  )
+  const advice = `see all mistakes:  dcosctl apps lint ${quoteIfNeeded(file)}`
+  if (wrong)
+    throw wrongUsage(
+      `The id of ${wrong.kind === 'app' ? 'an' : 'a'} ${wrong.kind} in ${file} is ${JSON.stringify(wrong.top.at('id').value) ?? 'missing'}.`,
+      advice,
+    )
+  const groups = bodies.map(settingsOfGroup)
+  const stray = groups.find(({ dependencies = [] }) => dependencies.some(id => !appId.safeParse(id).success))
+  if (stray) throw wrongUsage(`A dependency of ${stray.id} in ${file} is no id.`)
+  const apps = found.map(each => {
+    const { data } = definition.safeParse(standingAlone(each))
+    if (!data) throw wrongUsage(`${each.id} in ${file} has a value that JSON does not know.`, advice)
+    return { kind: each.kind, id: each.id, definition: data }
   })
+  return { apps: withDependencies(apps, groups), groups }
+}

@@ -1,4 +1,5 @@
 // Runs `apps lint`.
+
 import { realpath, stat } from 'node:fs/promises'
 import { DcosctlError, wrongUsage } from '../../base/errors.ts'
 import { isAtLeast, type Severity } from '../../base/severity.ts'
@@ -7,11 +8,13 @@ import { writeWhole } from '../../files/whole-file.ts'
 import { withWorld } from '../../lock/with-world.ts'
 import type { ConfigFlag } from '../../world/open-store.ts'
 import type { World } from '../../world/world.ts'
+import { noDefinitions } from '../app-sources.ts'
 import { applyFixes } from './fix.ts'
 import { type Linted, type LintFinding, lint, lintBroken } from './lint.ts'
 import type { Explained, LiveCluster } from './rule.ts'
 import { explained } from './rules/index.ts'
-import { liveCluster, liveSources, readExceptions, readSources, type SourceFile } from './sources.ts'
+import { marathonRules } from './rules/marathon.ts'
+import { liveCluster, readExceptions, readSources, runningSource, type SourceFile } from './sources.ts'
 
 type Result = Pick<Linted, 'findings' | 'workloads'>
 
@@ -45,7 +48,7 @@ export async function lintFiles(
   }
   const result = merge(results)
   if (result.workloads > 0 || result.findings.length > 0) return result
-  throw wrongUsage(`There is no app, pod or group in ${paths.join(', ')}.`, 'name a file with a Marathon definition')
+  throw noDefinitions(paths)
 }
 
 /** @throws DcosctlError USAGE if it is a pipe */
@@ -72,11 +75,15 @@ export async function lintInCluster(
   const allowed = await readExceptions(exceptions)
   const cluster = await liveCluster(world)
   if (paths.length > 0) return lintFiles(paths, { exceptions, cluster })
-  return merge((await liveSources(world)).map(source => lint(source, allowed, cluster)))
+  // What runs together has no conflicts, so each is checked alone.
+  return merge(cluster.apps.map(app => lint(runningSource(app), allowed, { ...cluster, apps: [app], groups: [] })))
 }
 
 export function ruleBroken(findings: readonly LintFinding[], least: Severity): DcosctlError | undefined {
-  const grave = findings.filter(({ severity }) => isAtLeast(severity, least))
+  // A definition that is right for its cluster must not fail in a CI that can't reach it.
+  const grave = findings.filter(({ rule, severity }) =>
+    isAtLeast(rule === marathonRules.cluster.id ? 'note' : severity, least),
+  )
   if (grave.length === 0) return undefined
   const count = grave.length === 1 ? 'is 1 finding' : `are ${grave.length} findings`
   return new DcosctlError('CHECK_FAILED', {

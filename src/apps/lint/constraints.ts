@@ -46,7 +46,7 @@ function matchesOn(
   return pattern ? matching(pattern, names, agents) : new Set(names)
 }
 
-export const patternOf = (value: string | undefined): RegExp | undefined => {
+const patternOf = (value: string | undefined): RegExp | undefined => {
   if (value === undefined) return undefined
   try {
     return new RegExp(`^(?:${value})$`)

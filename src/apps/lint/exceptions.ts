@@ -1,8 +1,9 @@
 // Reads exceptions from the rules, each with a reason.
+
 import { z } from 'zod'
 import { wrongUsage } from '../../base/errors.ts'
 import { locatedText } from '../../formats/located-text.ts'
-import { isWithin } from '../../marathon/apps-in-groups.ts'
+import { isWithin } from '../../marathon/ids.ts'
 import { rules } from './rules/index.ts'
 
 const schema = z.strictObject({

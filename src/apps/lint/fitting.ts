@@ -1,6 +1,7 @@
 // Finds the agents that could run an app if nothing else ran there.
+
+import type { LocatedValue } from '../../marathon/located-value.ts'
 import type { AgentOffers, AgentSize } from '../../mesos/agent-offers.ts'
-import type { LocatedValue } from '../located-value.ts'
 import { allowing, type PlainConstraint } from './constraints.ts'
 import { remembered } from './remembered.ts'
 import { usableRoles } from './roles.ts'

@@ -3,12 +3,15 @@
 import { wrongUsage } from '../../base/errors.ts'
 import type { Severity } from '../../base/severity.ts'
 import { type LocatedText, sayPath } from '../../formats/located-text.ts'
+import { LocatedValue } from '../../marathon/located-value.ts'
+import { groupBodiesIn } from '../definitions.ts'
 import type { BrokenFile } from '../files.ts'
-import { LocatedValue } from '../located-value.ts'
 import type { Exceptions } from './exceptions.ts'
 import type { Fix } from './fix.ts'
-import type { LiveCluster } from './rule.ts'
-import { brokenFile, rules } from './rules/index.ts'
+import { objectionsIn } from './objections.ts'
+import type { Explained, LiveCluster, RuleProblem } from './rule.ts'
+import { brokenFile, riskRules } from './rules/index.ts'
+import { problemOf } from './rules/marathon.ts'
 import { workloadsIn } from './workload.ts'
 
 /** The output of `--json`; scripts rely on the names. */
@@ -57,28 +60,38 @@ export const lintBroken = ({ file, line, says }: BrokenFile): Linted => ({
 
 /** @throws DcosctlError USAGE if there are too many findings */
 export function lint(source: LintSource, exceptions: Exceptions, cluster?: LiveCluster): Linted {
-  const workloads = workloadsIn(new LocatedValue(source.value))
+  const file = new LocatedValue(source.value)
+  const workloads = workloadsIn(file)
   const [findings, fixes]: [LintFinding[], Fix[]] = [[], []]
-  for (const workload of workloads) {
-    for (const rule of rules) {
-      if (exceptions.allow(rule.id, workload.id)) continue
-      for (const { at, message, suggestion, fixes: its = [] } of rule.find(workload, cluster)) {
-        const { id, severity } = rule
-        findings.push({
-          rule: id,
-          severity,
-          app: workload.id,
-          file: source.file,
-          line: source.lineOf(at.path),
-          path: sayPath(at.path),
-          message,
-          suggestion,
-        })
-        fixes.push(...its)
-      }
-    }
+  const add = (
+    app: string,
+    { id: rule, severity }: Explained,
+    { at, message, suggestion, fixes: its = [] }: RuleProblem,
+  ) => {
+    if (exceptions.allow(rule, app)) return
+    findings.push({
+      rule,
+      severity,
+      app,
+      file: source.file,
+      line: source.lineOf(at.path),
+      path: sayPath(at.path),
+      message,
+      suggestion,
+    })
+    fixes.push(...its)
     if (findings.length > mostFindings)
       throw wrongUsage(`${source.file} has more than a million findings.`, 'check fewer apps at a time')
   }
-  return { findings: findings.toSorted((a, b) => a.line - b.line), fixes, workloads: workloads.length }
+  for (const objection of objectionsIn(file, cluster)) {
+    const found = problemOf(objection, cluster)
+    if (found) add(objection.of.id, ...found)
+  }
+  for (const workload of workloads)
+    for (const rule of riskRules) for (const problem of rule.find(workload, cluster)) add(workload.id, rule, problem)
+  return {
+    findings: findings.toSorted((a, b) => a.line - b.line),
+    fixes,
+    workloads: workloads.length || groupBodiesIn(file).length,
+  }
 }

@@ -1,13 +1,11 @@
 // Tells which roles' resources an app may use.
+import { possibleRoles } from '../../marathon/rules/roles.ts'
 import { isTemplate, type LiveCluster } from './rule.ts'
 import type { Workload } from './workload.ts'
 
-/** What Marathon accepts beside `*`. Undefined if only the cluster can tell. */
-export function ownRoles({ id, role }: Workload, cluster: LiveCluster | undefined): readonly string[] | undefined {
-  if (role.text !== undefined) return isTemplate(role.text) ? undefined : [role.text]
-  // A group may give its name as role to its apps (mesosphere/marathon docs/docs/multirole.md).
-  return cluster && [cluster.role, id.split('/').find(part => part !== '') ?? '*']
-}
+/** What Marathon accepts beside `*`. Undefined for a placeholder. */
+const ownRoles = ({ id, role }: Workload, { settings }: LiveCluster): readonly string[] | undefined =>
+  isTemplate(role.text ?? id) ? undefined : [role.text ?? possibleRoles(id, settings)[0]]
 
 /** Those of the app, without what Marathon refuses. */
 export function usableRoles(workload: Workload, cluster: LiveCluster): readonly string[] {

@@ -1,8 +1,9 @@
 // Describes a rule. To add one, write it in `rules/` and list it in `rules/index.ts`.
 
 import type { Severity } from '../../base/severity.ts'
+import type { LiveMarathon } from '../../marathon/live-settings.ts'
+import type { LocatedValue } from '../../marathon/located-value.ts'
 import type { AgentOffers } from '../../mesos/agent-offers.ts'
-import type { LocatedValue } from '../located-value.ts'
 import type { Fix } from './fix.ts'
 import type { Workload } from './workload.ts'
 
@@ -29,10 +30,8 @@ export interface Explained {
   readonly why: string
 }
 
-export interface LiveCluster {
+export interface LiveCluster extends LiveMarathon {
   readonly agents: readonly AgentOffers[]
-  /** Of Marathon itself; `*` if it has none. */
-  readonly role: string
 }
 
 export interface Rule extends Explained {

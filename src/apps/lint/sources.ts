@@ -1,15 +1,15 @@
 // Reads what `apps lint` checks: files with their exceptions, or running apps.
+
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { wrongUsage } from '../../base/errors.ts'
 import { leadsOut } from '../../files/leads-out.ts'
+import type { AppOrPod } from '../../marathon/apps-in-groups.ts'
 import { definitionOf } from '../../marathon/definition.ts'
-import { ownRole } from '../../marathon/marathon.ts'
 import { agentOffers } from '../../mesos/agent-offers.ts'
-import { leadingMarathon } from '../../survey/marathon.ts'
 import { leadingMesos } from '../../survey/mesos-leader.ts'
 import type { World } from '../../world/world.ts'
-import { liveApps } from '../app-sources.ts'
+import { liveMarathon } from '../app-sources.ts'
 import { type BrokenFile, type DefinitionFile, definitionFiles, exceptionsFile, readText } from '../files.ts'
 import { type Exceptions, either, noExceptions, parseExceptions } from './exceptions.ts'
 import type { LintSource } from './lint.ts'
@@ -64,18 +64,15 @@ export const readExceptions = async (path: string | undefined): Promise<Exceptio
   path === undefined ? noExceptions : parseExceptions(await readText(path), path)
 
 export async function liveCluster(world: World): Promise<LiveCluster> {
-  const [{ marathon }, mesos] = await Promise.all([leadingMarathon(world), leadingMesos(world)])
-  const [agents, role = '*'] = await Promise.all([agentOffers(mesos), ownRole(marathon)])
-  return { agents, role }
+  const [marathon, agents] = await Promise.all([liveMarathon(world), leadingMesos(world).then(agentOffers)])
+  return { ...marathon, agents }
 }
 
-/** Definitions as in files, without Marathon's additions. */
-export async function liveSources(world: World): Promise<readonly LintSource[]> {
-  return (await liveApps(world)).map(({ definition }) => ({
-    file: 'live',
-    value: definitionOf(definition),
-    lineOf: () => 1,
-    rangeOf: () => undefined,
-    nameRangeOf: () => undefined,
-  }))
-}
+/** A definition as in a file, without Marathon's additions. */
+export const runningSource = ({ definition }: AppOrPod): LintSource => ({
+  file: 'live',
+  value: definitionOf(definition),
+  lineOf: () => 1,
+  rangeOf: () => undefined,
+  nameRangeOf: () => undefined,
+})

@@ -1,6 +1,7 @@
 // Converts apps and pods to one form for the rules.
+
+import type { LocatedValue } from '../../marathon/located-value.ts'
 import { definitionsIn, type FoundDefinition } from '../definitions.ts'
-import type { LocatedValue } from '../located-value.ts'
 
 export interface Container {
   /** For an app, the app itself. */
@@ -15,7 +16,7 @@ export interface Container {
   readonly healthChecks: readonly LocatedValue[]
 }
 
-export interface Workload extends FoundDefinition {
+export interface Workload extends Omit<FoundDefinition, 'group'> {
   readonly instances: LocatedValue
   readonly upgradeStrategy: LocatedValue
   readonly constraints: readonly Constraint[]

@@ -154,7 +154,7 @@ describe('an app that is to go', () => {
     expect(await removeApp.perform(gone('v1'), world, contextOf())).toBe('/x is deleted')
 
     expect(await removeApp.look(gone('v1'), world, contextOf())).toBe('in-place')
-    expect(marathon.changes).toEqual(['DELETE /v2/apps/x'])
+    expect(marathon.changes).toEqual(['DELETE /v2/apps/x?force=false'])
   })
 
   test('is a person’s matter where somebody changed it', async () => {

@@ -17,13 +17,18 @@ export async function passOn(
   const outgoing = sendRequest(
     { host, port: Number(port), method, path: `${encodeURI(path)}${search}`, headers, timeout: 5_000 },
     incoming => {
+      const deployment = incoming.headers['marathon-deployment-id']
       const chunks: Buffer[] = []
       incoming.on('data', (chunk: Buffer) => chunks.push(chunk))
       incoming.once('error', refused)
       incoming.once('end', () =>
         resolve({
           status: incoming.statusCode ?? 502,
-          headers: { 'Content-Type': incoming.headers['content-type'] ?? 'application/json', ...named },
+          headers: {
+            'Content-Type': incoming.headers['content-type'] ?? 'application/json',
+            ...(deployment ? { 'Marathon-Deployment-Id': String(deployment) } : {}),
+            ...named,
+          },
           body: Buffer.concat(chunks),
         }),
       )

@@ -1,105 +1,136 @@
-// An app of the simulated Marathon: its definition as it is accepted, with the fields that the server adds, or what is wrong with it.
-// Fields and defaults: mesosphere/marathon docs/docs/rest-api/public/api/v2/types/app.raml.
-import { isObject, type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
+// An app or pod of the simulated Marathon, and the answers with which it refuses one.
+// The rules are dcosctl's own. test/marathon/simulated.test.ts compares the answers with recordings.
+import { isDeepStrictEqual } from 'node:util'
+import { LocatedValue } from '../../../src/marathon/located-value.ts'
+import { interpret, type Kind } from '../../../src/marathon/rules/interpret.ts'
+import { servicePortsIn } from '../../../src/marathon/rules/networks.ts'
+import { isRefusal, type Objection } from '../../../src/marathon/rules/objection.ts'
+import type { MarathonSettings } from '../../../src/marathon/rules/settings.ts'
+import { type Answer, json } from './http.ts'
+import { type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
 
 export type App = {
+  readonly kind: Kind
   readonly id: string
-  readonly instances: number
-  readonly cpus: number
-  readonly mem: number
   /** Every field as the API shows it, but for what tells of tasks and deployments. */
   readonly definition: JsonObject
   readonly version: string
   readonly configVersion: string
 }
 
-export type Violation = { readonly path: string; readonly errors: readonly string[] }
-
-const defaults: JsonObject = {
-  acceptedResourceRoles: ['*'],
-  backoffFactor: 1.15,
-  backoffSeconds: 1,
-  constraints: [],
-  container: null,
-  cpus: 1,
-  disk: 0,
-  executor: '',
-  gpus: 0,
-  healthChecks: [],
-  instances: 1,
-  killSelection: 'YOUNGEST_FIRST',
-  labels: {},
-  maxLaunchDelaySeconds: 300,
-  mem: 128,
-  networks: [{ mode: 'host' }],
-  requirePorts: false,
-  unreachableStrategy: { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 },
-  upgradeStrategy: { minimumHealthCapacity: 1, maximumOverCapacity: 1 },
+/** Ends a request. */
+export class Refused extends Error {
+  readonly answer: Answer
+  constructor(status: number, message: string, more: JsonObject = {}) {
+    super(message)
+    this.answer = json({ message, ...more }, status)
+  }
 }
 
-const known: ReadonlySet<string> = new Set([
-  ...Object.keys(defaults),
-  ...['args', 'cmd', 'dependencies', 'env', 'fetch', 'ipAddress', 'portDefinitions', 'ports', 'readinessChecks'],
-  ...['residency', 'role', 'secrets', 'storeUrls', 'taskKillGracePeriodSeconds', 'uris', 'user'],
-])
+export const notValid = (path: string, error: string): Refused =>
+  new Refused(422, 'Object is not valid', { details: [{ path, errors: [error] }] })
 
-/** A field that is not known is dropped, as by the real one. */
-export function appOf(id: string, asked: JsonObject, version: string, before: App | undefined): App {
-  const own = Object.entries(asked).filter(([name, value]) => known.has(name) && value !== null)
-  const { uris, ports, ...given } = Object.fromEntries(own)
-  const definition: JsonObject = {
-    ...defaults,
-    ...given,
-    ...(Array.isArray(uris) && uris.length > 0 ? { fetch: uris.map(uri => artifact({ uri })) } : {}),
-    ...(Array.isArray(given.fetch) ? { fetch: given.fetch.map(artifact) } : {}),
-    ...(Array.isArray(ports) && !given.portDefinitions ? { portDefinitions: ports.map(port => ({ port })) } : {}),
+/** Types first, then rules, then what no rule has caught. `within`: the place in the body of a group. @throws Refused */
+export function refuseFor(objections: readonly Objection[], within: Objection['path'] = []): void {
+  for (const [kind, message] of [
+    ['malformed', 'Invalid JSON'],
+    ['invalid', 'Object is not valid'],
+  ] as const) {
+    const pathOf = ({ path, reportedAt = path }: Objection) =>
+      [...within, ...reportedAt].map(key => (typeof key === 'number' ? `(${key})` : `/${key}`)).join('') || '/'
+    const byPath = Map.groupBy(
+      objections.filter(({ is }) => is === kind),
+      pathOf,
+    )
+    const details = [...byPath].map(([path, all]) => ({
+      path,
+      errors: [...new Set(all.map(({ reason = '' }) => reason))],
+    }))
+    if (details.length > 0) throw new Refused(422, message, { details })
   }
-  const app = {
+  const failure = objections.find(isRefusal)
+  if (failure) throw new Refused(500, failure.reason ?? '')
+}
+
+/** Its version is set when it is deployed. @throws Refused */
+export function accepted(
+  kind: Kind,
+  body: Json,
+  around: Parameters<typeof interpret>[2],
+  within: Objection['path'] = [],
+): App {
+  const { shown, objections } = interpret(kind, body, around)
+  refuseFor(
+    objections.filter(({ is }) => is === 'malformed'),
+    within,
+  )
+  refuseFor(objections.filter(({ is, since = 0 }) => is !== 'breaks' && since <= around.settings.minor))
+  return { kind, id: textAt(shown, 'id'), definition: shown, version: '', configVersion: '' }
+}
+
+/** It takes the ports that the app had, and then the first that are free. Adds them to `taken`. */
+export function withServicePorts(app: App, before: App | undefined, taken: Set<number>): App {
+  const definition = structuredClone(app.definition)
+  const own = portNumbers(app)
+  const earlier = (before ? portNumbers(before) : []).filter(
+    port => port >= 10_000 && port < 20_000 && !own.includes(port),
+  )
+  for (const { path } of servicePortsIn(definition).filter(({ number }) => number === 0)) {
+    let free = 10_000
+    while (taken.has(free)) free++
+    const port = earlier.shift() ?? free
+    taken.add(port)
+    Reflect.set(Object(new LocatedValue(definition).at(...path.slice(0, -1)).value), path.at(-1) ?? '', port)
+  }
+  return { ...app, definition }
+}
+
+export const portNumbers = ({ definition }: App): readonly number[] =>
+  servicePortsIn(definition).map(({ number = 0 }) => number)
+
+export const instancesOf = ({ kind, definition }: App): number =>
+  numberAt(kind === 'app' ? definition : definition.scaling, 'instances')
+
+/** Of one instance. */
+export function amountOf({ kind, definition }: App, name: string): number {
+  const parts =
+    kind === 'app' ? [definition] : listAt(definition, 'containers').map(each => objectAt(each, 'resources'))
+  return parts.reduce((sum, part) => sum + numberAt(part, name), 0)
+}
+
+/** The simulation places tasks without offers. Only what asks for more than this waits. */
+const largest = [
+  ['cpus', 64, 'Cpus'],
+  ['mem', 262_144, 'Memory'],
+  ['disk', 524_288, 'Disk'],
+  ['gpus', 0, 'Gpus'],
+] as const
+
+/** As `/v2/queue` names it. */
+export function whyItWaits(app: App): string | undefined {
+  const lacking = largest.find(([name, most]) => amountOf(app, name) > most)
+  return lacking && instancesOf(app) > 0 ? `Insufficient${lacking[2]}` : undefined
+}
+
+/** Then its tasks stay: anything else replaces all of them (AppDefinition.isUpgrade). */
+export function onlyScaled(before: App, after: App): boolean {
+  const ignored = after.kind === 'app' ? { instances: 0, executorResources: 0 } : { scaling: 0 }
+  return isDeepStrictEqual({ ...before.definition, ...ignored }, { ...after.definition, ...ignored })
+}
+
+/** From what is stored, also by an older lab. */
+export function appFrom(value: Json, settings: MarathonSettings): App {
+  const [id, kind] = [textAt(value, 'id'), textAt(value, 'kind') === 'pod' ? 'pod' : 'app'] as const
+  const { shown } = interpret(
+    kind,
+    { ...objectAt(value, 'definition'), id },
+    { settings: { ...settings, newGroupsEnforceRole: false }, lasting: true },
+  )
+  return {
+    kind,
     id,
-    definition,
-    version,
-    instances: numberAt(definition, 'instances'),
-    cpus: numberAt(definition, 'cpus'),
-    mem: numberAt(definition, 'mem'),
+    definition: shown,
+    version: textAt(value, 'version'),
+    configVersion: textAt(value, 'configVersion'),
   }
-  return { ...app, configVersion: before && onlyScaled(before, definition) ? before.configVersion : version }
-}
-
-const artifact = (found: Json): Json =>
-  isObject(found) ? { extract: true, executable: false, cache: false, ...found } : found
-
-/** Then its tasks stay: anything else replaces all of them. */
-export function onlyScaled(before: App, definition: JsonObject): boolean {
-  const without = ({ instances: _, ...rest }: JsonObject) =>
-    JSON.stringify(Object.entries(rest).toSorted(([a], [b]) => (a < b ? -1 : 1)))
-  return without(before.definition) === without(definition)
-}
-
-/** `^(\/?((\.{1,2})|([a-z0-9][a-z0-9-.]*[a-z0-9])|[a-z0-9])…)+$`, but for the relative ones. */
-const idPattern = /^\/?([a-z0-9]([a-z0-9.-]*[a-z0-9])?)(\/[a-z0-9]([a-z0-9.-]*[a-z0-9])?)*$/
-
-export function violations(id: string, asked: JsonObject): readonly Violation[] {
-  const found: Violation[] = []
-  const broken = (path: string, error: string) => found.push({ path, errors: [error] })
-  const isMissing = (name: string) => asked[name] === undefined || asked[name] === null
-  const both = (one: string, other: string) => listAt(asked, one).length > 0 && listAt(asked, other).length > 0
-  if (!idPattern.test(id)) broken('/id', 'must fully match the pattern of ids')
-  if (isMissing('cmd') && isMissing('args') && isMissing('container'))
-    broken('/', "AppDefinition must either contain one of 'cmd' or 'args', and/or a 'container'.")
-  for (const name of ['instances', 'cpus', 'mem', 'disk'])
-    if (!isMissing(name) && !(numberAt(asked, name) >= 0 && typeof asked[name] === 'number'))
-      broken(`/${name}`, `got ${String(asked[name])}, expected 0 or more`)
-  if (both('uris', 'fetch')) broken('/', 'cannot specify both uris and fetch fields')
-  if (both('ports', 'portDefinitions')) broken('/', 'cannot specify both an IP address and port')
-  if (numberAt(objectAt(asked, 'upgradeStrategy'), 'minimumHealthCapacity') > 1)
-    broken('/upgradeStrategy/minimumHealthCapacity', 'is greater than 1')
-  return found
-}
-
-/** What is stored; the reader of an older lab's data finds what it looks for. */
-export function appFrom(value: Json): App {
-  const id = textAt(value, 'id')
-  const version = textAt(value, 'version')
-  const app = appOf(id, objectAt(value, 'definition'), version, undefined)
-  return { ...app, configVersion: textAt(value, 'configVersion') }
 }

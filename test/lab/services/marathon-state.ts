@@ -1,73 +1,166 @@
 // What a leading simulated Marathon knows and does: apps, the deployments that change them, and which tasks start and end for it.
 // Rules: mesosphere/marathon core/deployment (an app is locked by its deployment; new tasks first, then the old ones go).
+
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
+import { withDependencies } from '../../../src/marathon/apps-in-groups.ts'
+import { isWithin } from '../../../src/marathon/ids.ts'
+import { conflictsAmong } from '../../../src/marathon/rules/conflicts.ts'
+import { dcosSettings, type MarathonSettings, withGroups } from '../../../src/marathon/rules/settings.ts'
 import type { FromFramework } from './lab-messages.ts'
-import { type App, onlyScaled } from './marathon-app.ts'
+import {
+  type App,
+  amountOf,
+  instancesOf,
+  onlyScaled,
+  portNumbers,
+  Refused,
+  refuseFor,
+  whyItWaits,
+  withServicePorts,
+} from './marathon-app.ts'
+import { withMissingGroups } from './marathon-groups.ts'
+import { stepsBetween } from './marathon-steps.ts'
 import {
   type Deployment,
   forgetApp,
   forgetDeployment,
+  type Group,
   keepApp,
   keepDeployment,
+  keepGroups,
   loadApps,
   loadDeployments,
+  loadGroups,
+  type Storage,
+  type Tree,
 } from './marathon-store.ts'
 import { taskPrefix, tasksOfApp } from './marathon-views.ts'
 import type { Task } from './mesos-model.ts'
-import { type NodeConfig, nodePath } from './node-config.ts'
-import type { ZookeeperSession } from './zookeeper-session.ts'
+import { componentsOf, installedVersion, type NodeConfig, nodePath } from './node-config.ts'
 
-type Change = { readonly put?: readonly App[]; readonly remove?: readonly string[] }
+const mostDeployments = 100
 
 export class MarathonState {
-  readonly #session: ZookeeperSession
-  readonly #config: NodeConfig
+  readonly #session: Storage
+  readonly #flags: MarathonSettings
+  /** How long a deployment takes at least. */
+  readonly #seconds: () => number
+  /** Only in memory: the next leader knows the current ones. */
+  readonly #versions: App[] = []
+  #lastChange = Date.now()
+  readonly startedAt = new Date(this.#lastChange).toISOString()
   apps: readonly App[] = []
+  groups: readonly Group[] = []
   deployments: readonly Deployment[] = []
   tasks: readonly Task[] = []
 
-  private constructor(session: ZookeeperSession, config: NodeConfig) {
+  constructor(session: Storage, flags: MarathonSettings, seconds: () => number) {
     this.#session = session
-    this.#config = config
+    this.#flags = flags
+    this.#seconds = seconds
   }
 
-  static async load(session: ZookeeperSession, config: NodeConfig): Promise<MarathonState> {
-    const state = new MarathonState(session, config)
-    state.apps = await loadApps(session, new Date())
-    state.deployments = await loadDeployments(session)
+  static async load(session: Storage, config: NodeConfig): Promise<MarathonState> {
+    const minor = Number(componentsOf(installedVersion(config)).marathon.split('.')[1])
+    const flags = { ...dcosSettings, minor, newGroupsEnforceRole: minor >= 9 }
+    const file = nodePath(config, '/var/lib/lab/settings/deployment-seconds')
+    const state = new MarathonState(session, flags, () => (existsSync(file) ? Number(readFileSync(file, 'utf8')) : 1))
+    state.apps = await loadApps(session, new Date(), flags)
+    // The group of the first apps is like one from before DC/OS 2.0: it does not enforce its role.
+    state.groups = withMissingGroups({ apps: state.apps, groups: await loadGroups(session) }, false).groups
+    state.deployments = await loadDeployments(session, flags)
+    state.#versions.push(...state.apps)
     return state
+  }
+
+  get settings(): MarathonSettings {
+    return withGroups(this.#flags, this.groups)
   }
 
   app(id: string): App | undefined {
     return this.apps.find(app => app.id === id)
   }
 
-  /** The deployments that lock these apps. */
-  lockedBy(ids: readonly string[]): readonly Deployment[] {
-    return this.deployments.filter(({ apps }) => apps.some(id => ids.includes(id)))
+  find(kind: App['kind'], id: string): App | undefined {
+    return this.apps.find(app => app.id === id && app.kind === kind)
   }
 
-  /** Begins a deployment. Those in its way must have been refused or cancelled before. */
-  async deploy({ put = [], remove = [] }: Change, version: string): Promise<Deployment> {
-    const replaced = put.filter(app => {
-      const before = this.app(app.id)
-      return before !== undefined && !onlyScaled(before, app.definition)
-    })
+  hasGroup(id: string): boolean {
+    return id === '/' || this.groups.some(group => group.id === id)
+  }
+
+  versionsOf(id: string): readonly App[] {
+    return [...new Map(this.#versions.filter(app => app.id === id).map(app => [app.version, app])).values()]
+  }
+
+  /** Makes `wanted` its state. A deployment without steps is never listed. @throws Refused */
+  async deploy(
+    wanted: Tree,
+    { force, version = this.#nextVersion() }: { force: boolean; version?: string },
+  ): Promise<Deployment> {
+    const { groups } = withMissingGroups(wanted, this.#flags.newGroupsEnforceRole)
+    refuseFor(conflictsAmong(withDependencies(wanted.apps, groups)))
+    const taken = new Set([...this.apps, ...wanted.apps].flatMap(portNumbers))
+    const apps = wanted.apps.map(app =>
+      this.apps.includes(app) ? app : this.#versioned(withServicePorts(app, this.app(app.id), taken), version),
+    )
+    const [put, before] = [apps.filter(app => !this.apps.includes(app)), this.apps.filter(app => !apps.includes(app))]
+    const affected = (kind: App['kind']) => [
+      ...new Set([...put, ...before].filter(app => app.kind === kind).map(({ id }) => id)),
+    ]
+    const replaced = before.filter(old => put.some(app => app.id === old.id && !onlyScaled(old, app)))
     const deployment: Deployment = {
       id: randomUUID(),
       version,
       began: Date.now(),
-      apps: [...put.map(({ id }) => id), ...remove],
+      apps: affected('app'),
+      pods: affected('pod'),
+      steps: stepsBetween(this, { apps, groups }),
+      before,
+      newGroups: groups.map(({ id }) => id).filter(id => !this.hasGroup(id)),
       replaces: replaced.flatMap(app => tasksOfApp(this.tasks, app).map(({ id }) => id)),
     }
-    await keepDeployment(this.#session, deployment)
+    await this.#makeWay([...deployment.apps, ...deployment.pods], force)
+    if (deployment.steps.length > 0) await keepDeployment(this.#session, deployment)
     for (const app of put) await keepApp(this.#session, app)
-    for (const id of remove) await forgetApp(this.#session, id)
-    const gone = new Set(deployment.apps)
-    this.apps = [...this.apps.filter(({ id }) => !gone.has(id)), ...put]
-    this.deployments = [...this.deployments, deployment]
+    for (const { id } of before) if (!put.some(app => app.id === id)) await forgetApp(this.#session, id)
+    const hasEmpty = groups.some(group => !apps.some(({ id }) => isWithin(id, group.id)))
+    if (hasEmpty || !isDeepStrictEqual(groups, this.groups)) await keepGroups(this.#session, groups)
+    this.#versions.push(...put)
+    this.apps = apps
+    this.groups = groups
+    if (deployment.steps.length > 0) this.deployments = [...this.deployments, deployment]
     return deployment
+  }
+
+  #nextVersion(): string {
+    this.#lastChange = Math.max(Date.now(), this.#lastChange + 1)
+    return new Date(this.#lastChange).toISOString()
+  }
+
+  #versioned(app: App, version: string): App {
+    const before = this.app(app.id)
+    if (before && isDeepStrictEqual(before.definition, app.definition)) return before
+    return { ...app, version, configVersion: before && onlyScaled(before, app) ? before.configVersion : version }
+  }
+
+  /** @throws Refused */
+  async #makeWay(ids: readonly string[], force: boolean): Promise<void> {
+    if (this.deployments.length >= mostDeployments)
+      throw new Refused(
+        403,
+        `Max number (${mostDeployments}) of running deployments is achieved. Wait for existing deployments to complete`,
+      )
+    const locks = this.deployments.filter(({ apps, pods }) => [...apps, ...pods].some(id => ids.includes(id)))
+    if (locks.length > 0 && !force)
+      throw new Refused(
+        409,
+        "App is locked by one or more deployments. Override with the option '?force=true'. View details at '/v2/deployments/<DEPLOYMENT_ID>'.",
+        { deployments: locks.map(({ id }) => ({ id })) },
+      )
+    for (const { id } of locks) await this.cancel(id)
   }
 
   /** As with `force`: it just stops. */
@@ -91,16 +184,16 @@ export class MarathonState {
     const fresh = own.filter(({ id }) => !this.#isReplaced(id))
     const count = (agent: string) => own.filter(({ agentId }) => agentId === agent).length
     const [agentId] = agents.toSorted((a, b) => count(a) - count(b))
-    const surplus = [...old.slice(0, Math.max(0, own.length - app.instances)), ...fresh.slice(app.instances)]
+    const surplus = [...old.slice(0, Math.max(0, own.length - instancesOf(app))), ...fresh.slice(instancesOf(app))]
     for (const { id } of surplus) send({ kind: 'kill', taskId: id })
-    if (fresh.length >= app.instances || agentId === undefined) return
+    if (fresh.length >= instancesOf(app) || agentId === undefined || whyItWaits(app)) return
     send({
       kind: 'launch',
       agentId,
       taskId: `${taskPrefix(app.id)}.instance-${randomUUID()}._app.1`,
       name: app.id.split('/').toReversed().join('.').slice(0, -1),
-      cpus: app.cpus,
-      mem: app.mem,
+      cpus: amountOf(app, 'cpus'),
+      mem: amountOf(app, 'mem'),
     })
   }
 
@@ -112,19 +205,13 @@ export class MarathonState {
     return this.deployments.some(({ replaces }) => replaces.includes(taskId))
   }
 
-  #hasEnded({ apps, replaces, began }: Deployment): boolean {
+  #hasEnded({ apps, pods, replaces, began }: Deployment): boolean {
     if (Date.now() - began < this.#seconds() * 1000) return false
     if (this.tasks.some(({ id }) => replaces.includes(id))) return false
-    return apps.every(id => {
+    return [...apps, ...pods].every(id => {
       const app = this.app(id)
-      if (app) return this.#running(app).length === app.instances
+      if (app) return this.#running(app).length === instancesOf(app)
       return !this.tasks.some(task => task.id.startsWith(`${taskPrefix(id)}.`))
     })
-  }
-
-  /** How long a deployment takes at least; asked anew at every use. */
-  #seconds(): number {
-    const file = nodePath(this.#config, '/var/lib/lab/settings/deployment-seconds')
-    return existsSync(file) ? Number(readFileSync(file, 'utf8')) : 1
   }
 }

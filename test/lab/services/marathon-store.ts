@@ -1,13 +1,26 @@
 // Marathon's state in the real ZooKeeper: its apps, its deployments and its framework id, under the paths of a real Marathon.
 // Paths: mesosphere/marathon core/storage/store/impl/zk; the data is JSON here, protobuf there.
-import { type Json, listAt, numberAt, parseJson, textAt } from './json.ts'
-import { type App, appFrom, appOf } from './marathon-app.ts'
+import type { MarathonSettings } from '../../../src/marathon/rules/settings.ts'
+import { isObject, type Json, listAt, numberAt, parseJson, textAt } from './json.ts'
+import { type App, appFrom } from './marathon-app.ts'
 import type { ZookeeperSession } from './zookeeper-session.ts'
+
+export type Storage = Pick<ZookeeperSession, 'children' | 'ensure' | 'read' | 'readIfThere' | 'remove' | 'write'>
+
+export type Group = { readonly id: string; readonly enforceRole: boolean; readonly dependencies: readonly string[] }
+
+/** Pods count as apps. The root is not among the groups. */
+export type Tree = { readonly apps: readonly App[]; readonly groups: readonly Group[] }
 
 export type Deployment = {
   readonly id: string
   readonly version: string
   readonly apps: readonly string[]
+  readonly pods: readonly string[]
+  readonly steps: readonly Json[]
+  /** For a rollback. */
+  readonly before: readonly App[]
+  readonly newGroups: readonly string[]
   /** Tasks of the apps as they were before; they go once new ones run. */
   readonly replaces: readonly string[]
   /** Milliseconds since 1970. */
@@ -29,50 +42,82 @@ const fileName = (id: string): string => id.replaceAll('/', '_')
 const pathOf = (category: 'apps' | 'deployment', id: string): string =>
   `${state}/${category}/${bucketOf(id)}/${fileName(id)}`
 
-const firstApps = (version: string): readonly App[] => [
-  appOf('/shop/web', { instances: 3, cpus: 0.1, mem: 32, cmd: 'sleep 1000000' }, version, undefined),
-  appOf('/shop/queue', { instances: 1, cpus: 0.1, mem: 64, cmd: 'sleep 1000000' }, version, undefined),
-]
+const firstApps = (version: string): readonly Json[] =>
+  [
+    { id: '/shop/web', instances: 3, mem: 32 },
+    { id: '/shop/queue', instances: 1, mem: 64 },
+  ].map((app, index) => ({
+    id: app.id,
+    version,
+    configVersion: version,
+    definition: {
+      ...app,
+      cpus: 0.1,
+      cmd: 'sleep 1000000',
+      portDefinitions: [{ port: 10_000 + index, name: 'default' }],
+    },
+  }))
 
 /** The apps in ZooKeeper; two apps are put there first where there are none yet. */
-export async function loadApps(session: ZookeeperSession, now: Date): Promise<readonly App[]> {
+export async function loadApps(session: Storage, now: Date, settings: MarathonSettings): Promise<readonly App[]> {
   const known = await session.readIfThere(`${state}/apps`)
   if (known === undefined) {
     await session.ensure('/marathon/state/internal:storage:version', JSON.stringify({ format: 'PERSISTENCE_STORE' }))
-    for (const app of firstApps(now.toISOString())) await keepApp(session, app)
+    for (const app of firstApps(now.toISOString())) await keepApp(session, appFrom(app, settings))
   }
-  return (await all(session, 'apps')).map(appFrom)
+  return (await all(session, 'apps')).map(app => appFrom(app, settings))
 }
 
-export const keepApp = (session: ZookeeperSession, app: App): Promise<void> =>
-  keep(session, pathOf('apps', app.id), app)
+export const keepApp = (session: Storage, app: App): Promise<void> => keep(session, pathOf('apps', app.id), app)
 
-export const forgetApp = (session: ZookeeperSession, id: string): Promise<void> => session.remove(pathOf('apps', id))
+export const forgetApp = (session: Storage, id: string): Promise<void> => session.remove(pathOf('apps', id))
 
-export async function loadDeployments(session: ZookeeperSession): Promise<readonly Deployment[]> {
-  const strings = (value: Json, name: string) => listAt(value, name).filter(each => typeof each === 'string')
+const strings = (value: Json, name: string) => listAt(value, name).filter(each => typeof each === 'string')
+
+const groupsPath = `${state}/group/${bucketOf('root')}/root`
+
+/** None until the first one is changed. */
+export async function loadGroups(session: Storage): Promise<readonly Group[]> {
+  const stored = parseJson((await session.readIfThere(groupsPath)) ?? '{}')
+  return listAt(stored, 'groups')
+    .filter(isObject)
+    .map(group => ({
+      id: textAt(group, 'id'),
+      enforceRole: group.enforceRole === true,
+      dependencies: strings(group, 'dependencies'),
+    }))
+}
+
+export const keepGroups = (session: Storage, groups: readonly Group[]): Promise<void> =>
+  keep(session, groupsPath, { groups })
+
+export async function loadDeployments(session: Storage, settings: MarathonSettings): Promise<readonly Deployment[]> {
   return (await all(session, 'deployment')).map(value => ({
     id: textAt(value, 'id'),
     version: textAt(value, 'version'),
     apps: strings(value, 'apps'),
+    pods: strings(value, 'pods'),
+    steps: listAt(value, 'steps'),
+    before: listAt(value, 'before').map(app => appFrom(app, settings)),
+    newGroups: strings(value, 'newGroups'),
     replaces: strings(value, 'replaces'),
     began: numberAt(value, 'began'),
   }))
 }
 
-export const keepDeployment = (session: ZookeeperSession, deployment: Deployment): Promise<void> =>
+export const keepDeployment = (session: Storage, deployment: Deployment): Promise<void> =>
   keep(session, pathOf('deployment', deployment.id), deployment)
 
-export const forgetDeployment = (session: ZookeeperSession, id: string): Promise<void> =>
+export const forgetDeployment = (session: Storage, id: string): Promise<void> =>
   session.remove(pathOf('deployment', id))
 
-async function keep(session: ZookeeperSession, path: string, value: Json): Promise<void> {
+async function keep(session: Storage, path: string, value: Json): Promise<void> {
   const data = JSON.stringify(value)
   await session.ensure(path, data)
   await session.write(path, data)
 }
 
-async function all(session: ZookeeperSession, category: 'apps' | 'deployment'): Promise<readonly Json[]> {
+async function all(session: Storage, category: 'apps' | 'deployment'): Promise<readonly Json[]> {
   const found: Json[] = []
   await session.ensure(`${state}/${category}`)
   for (const bucket of (await session.children(`${state}/${category}`)).toSorted()) {
@@ -86,10 +131,10 @@ async function all(session: ZookeeperSession, category: 'apps' | 'deployment'): 
 const frameworkIdPath = `${state}/framework-id/${bucketOf('id')}/id`
 
 /** '' before the first subscription. */
-export async function loadFrameworkId(session: ZookeeperSession): Promise<string> {
+export async function loadFrameworkId(session: Storage): Promise<string> {
   return (await session.readIfThere(frameworkIdPath)) ?? ''
 }
 
-export async function keepFrameworkId(session: ZookeeperSession, id: string): Promise<void> {
+export async function keepFrameworkId(session: Storage, id: string): Promise<void> {
   await session.ensure(frameworkIdPath, id)
 }

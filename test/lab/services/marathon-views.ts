@@ -1,7 +1,11 @@
 // The answers of the simulated Marathon as JSON. Shapes: mesosphere/marathon docs/docs/rest-api (RAML).
-import type { Json, JsonObject } from './json.ts'
-import type { App } from './marathon-app.ts'
-import type { Deployment } from './marathon-store.ts'
+
+import { groupOf, isTopLevel } from '../../../src/marathon/ids.ts'
+import { interpret } from '../../../src/marathon/rules/interpret.ts'
+import { dcosSettings, type MarathonSettings } from '../../../src/marathon/rules/settings.ts'
+import { isObject, type Json, type JsonObject, listAt } from './json.ts'
+import { type App, instancesOf, Refused, refuseFor, whyItWaits } from './marathon-app.ts'
+import type { Deployment, Group } from './marathon-store.ts'
 import type { Task } from './mesos-model.ts'
 
 export type MarathonFacts = {
@@ -27,15 +31,22 @@ export const tasksOfApp = (tasks: readonly Task[], app: App): readonly Task[] =>
 
 const deploymentId = '6c1e5a0e-1f0f-4b7e-9f4e-2c8f0d1a7b55'
 
-function appView({ apps, deployments: all, tasks, deploymentRuns }: MarathonFacts, app: App): JsonObject {
+export const notFound = (what: string): Refused => new Refused(404, `${what} does not exist`, { details: [] })
+
+/** @throws Refused for the check that the real one stores, but can't show */
+export function definitionView({ kind, definition, version, configVersion }: App): JsonObject {
+  if (definition.check)
+    refuseFor(interpret(kind, definition, { settings: dcosSettings }).objections.filter(({ is }) => is === 'breaks'))
+  const versionInfo = { lastScalingAt: version, lastConfigChangeAt: configVersion }
+  return { ...definition, version, ...(kind === 'app' ? { versionInfo } : {}) }
+}
+
+export function appView({ apps, deployments: all, tasks, deploymentRuns }: MarathonFacts, app: App): JsonObject {
   const own = tasksOfApp(tasks, app)
   const running = own.filter(({ state }) => state === 'TASK_RUNNING')
   const checked = Array.isArray(app.definition.healthChecks) && app.definition.healthChecks.length > 0
   return {
-    id: app.id,
-    ...app.definition,
-    version: app.version,
-    versionInfo: { lastScalingAt: app.version, lastConfigChangeAt: app.configVersion },
+    ...definitionView(app),
     tasksStaged: 0,
     tasksRunning: running.length,
     tasksHealthy: checked ? running.length : 0,
@@ -58,64 +69,84 @@ function appView({ apps, deployments: all, tasks, deploymentRuns }: MarathonFact
   }
 }
 
-export const apps = (facts: MarathonFacts): JsonObject => ({ apps: facts.apps.map(app => appView(facts, app)) })
-
-/** undefined where there is none. */
-export function oneApp(facts: MarathonFacts, id: string): JsonObject | undefined {
-  const found = facts.apps.find(app => app.id === id)
-  return found && { app: appView(facts, found) }
+/** An instance is one task here, however many containers it has. */
+export function podStatus({ tasks }: MarathonFacts, pod: App): JsonObject {
+  const running = tasksOfApp(tasks, pod).filter(({ state }) => state === 'TASK_RUNNING')
+  return {
+    id: pod.id,
+    spec: definitionView(pod),
+    status: running.length >= instancesOf(pod) ? 'STABLE' : 'DEGRADED',
+    statusSince: pod.version,
+    instances: running.map(({ id, address }) => ({ id, status: 'STABLE', agentHostname: address })),
+    terminationHistory: [],
+  }
 }
 
-/** The groups that the apps' ids name, as a tree. */
-export function groups(facts: MarathonFacts, id = '/'): JsonObject {
-  const parentOf = (child: string) => child.slice(0, child.lastIndexOf('/')) || '/'
-  const below = facts.apps.map(app => app.id).filter(app => app.startsWith(id === '/' ? '/' : `${id}/`))
-  const depth = id === '/' ? 1 : id.split('/').length
-  const inner = below
-    .filter(app => parentOf(app) !== id)
-    .map(app =>
-      app
-        .split('/')
-        .slice(0, depth + 1)
-        .join('/'),
-    )
+export function groupView(
+  facts: MarathonFacts,
+  groups: readonly Group[],
+  id: string,
+  embed: readonly string[],
+): JsonObject {
+  const own = groups.find(group => group.id === id)
+  const children = <T extends { readonly id: string }>(name: string, all: readonly T[]) =>
+    embed.length === 0 || embed.includes(`group.${name}`) ? all.filter(child => groupOf(child.id) === id) : []
   return {
     id,
-    apps: facts.apps.filter(app => parentOf(app.id) === id).map(app => appView(facts, app)),
-    groups: [...new Set(inner)].toSorted().map(child => groups(facts, child)),
-    pods: [],
-    dependencies: [],
+    apps: children('apps', facts.apps).flatMap(app => (app.kind === 'app' ? appView(facts, app) : [])),
+    pods: children('pods', facts.apps).flatMap(pod => (pod.kind === 'pod' ? podStatus(facts, pod) : [])),
+    groups: children('groups', groups).map(child => groupView(facts, groups, child.id, embed)),
+    dependencies: own?.dependencies ?? [],
     version:
       facts.apps
         .map(({ version }) => version)
         .toSorted()
         .at(-1) ?? '',
-    enforceRole: false,
+    ...(own && isTopLevel(id) ? { enforceRole: own.enforceRole } : {}),
   }
 }
 
-const deploymentView = (id: string, version: string, affected: readonly string[]): Json => {
-  const actions = affected.map(app => ({ action: 'ScaleApplication', app }))
-  return {
-    id,
-    version,
-    affectedApps: affected,
-    affectedPods: [],
-    steps: [{ actions }, { actions }],
-    currentActions: actions.map(action => ({ ...action, readinessCheckResults: [] })),
-    currentStep: 1,
-    totalSteps: 2,
-  }
-}
+/** All steps run at once here, so the last one counts as the current one. */
+const deploymentView = ({
+  id,
+  version,
+  apps,
+  pods,
+  steps,
+}: Pick<Deployment, 'id' | 'version' | 'apps' | 'pods' | 'steps'>): Json => ({
+  id,
+  version,
+  affectedApps: apps,
+  affectedPods: pods,
+  steps,
+  currentActions: listAt(steps.at(-1), 'actions')
+    .filter(isObject)
+    .map(action => ({ ...action, readinessCheckResults: [] })),
+  currentStep: steps.length,
+  totalSteps: steps.length,
+})
 
 export function deployments({ apps: [first], deployments: all, deploymentRuns }: MarathonFacts): Json {
-  return [
-    ...all.map(({ id, version, apps: affected }) => deploymentView(id, version, affected)),
-    ...(deploymentRuns && first ? [deploymentView(deploymentId, first.version, [first.id])] : []),
-  ]
+  if (!deploymentRuns || !first) return all.map(deploymentView)
+  const steps = [{ actions: [{ action: 'ScaleApplication', app: first.id }] }]
+  return [...all, { id: deploymentId, version: first.version, apps: [first.id], pods: [], steps }].map(deploymentView)
 }
 
-export function info(facts: MarathonFacts): JsonObject {
+export const queue = ({ apps }: MarathonFacts): JsonObject => ({
+  queue: apps.flatMap(app => {
+    const reason = whyItWaits(app)
+    if (!reason) return []
+    return {
+      count: instancesOf(app),
+      delay: { timeLeftSeconds: 0, overdue: true },
+      since: app.version,
+      processedOffersSummary: { rejectSummaryLastOffers: [{ reason, declined: 1, processed: 1 }] },
+      [app.kind]: definitionView(app),
+    }
+  }),
+})
+
+export function info(facts: MarathonFacts, settings: MarathonSettings): JsonObject {
   return {
     name: 'marathon',
     version: facts.version,
@@ -123,7 +154,15 @@ export function info(facts: MarathonFacts): JsonObject {
     elected: facts.elected,
     ...(facts.leader === undefined ? {} : { leader: facts.leader }),
     ...(facts.frameworkId === '' ? {} : { frameworkId: facts.frameworkId }),
-    marathon_config: { framework_name: 'marathon', ha: true, hostname: facts.address, mesos_role: 'slave_public' },
+    marathon_config: {
+      framework_name: 'marathon',
+      ha: true,
+      hostname: facts.address,
+      mesos_role: settings.role,
+      features: settings.features,
+      default_network_name: settings.defaultNetwork ?? null,
+      new_group_enforce_role: settings.newGroupsEnforceRole ? 'Top' : 'Off',
+    },
     zookeeper_config: { zk_max_versions: 50, zk_session_timeout: 10000, zk_timeout: 10000 },
     http_config: { http_port: 8080, https_port: 8443 },
   }

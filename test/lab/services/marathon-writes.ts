@@ -1,144 +1,179 @@
-// The calls of the simulated Marathon that change apps: what they refuse, and the deployment that they begin.
-// Rules and messages: mesosphere/marathon docs/docs/rest-api (apps.raml, groups.raml, traits.raml), api/v2/{Apps,Groups}Resource.scala.
-import { type Answer, json, type Request } from './http.ts'
-import { isObject, type Json, type JsonObject, listAt, parseJson, textAt } from './json.ts'
-import { type App, appOf, type Violation, violations } from './marathon-app.ts'
+// The calls of the simulated Marathon that change something: what they refuse, and the deployment that they begin.
+// Source: mesosphere/marathon api/v2/{Apps,Pods,Groups,Deployments}Resource.scala.
+import { absolute, isWithin } from '../../../src/marathon/ids.ts'
+import type { Kind } from '../../../src/marathon/rules/interpret.ts'
+import { type Answer, json } from './http.ts'
+import { isObject, type Json, type JsonObject, textAt } from './json.ts'
+import { type App, accepted, notValid, Refused } from './marathon-app.ts'
+import { withApp, withGroupBody, without } from './marathon-groups.ts'
 import type { MarathonState } from './marathon-state.ts'
+import { stepsBetween } from './marathon-steps.ts'
+import type { Tree } from './marathon-store.ts'
+import { definitionView, notFound } from './marathon-views.ts'
 
-/** undefined where the path is none that changes something. */
-export function write(request: Request, state: MarathonState): Promise<Answer> | undefined {
-  const { method, path } = request
-  const [, kind, rest = ''] = /^\/v2\/(apps|groups|deployments)(\/.*)?$/.exec(path) ?? []
-  if (kind === undefined || method === 'GET') return undefined
-  const call = { request, state, id: rest.replace(/\/+/g, '/').replace(/(.)\/$/, '$1') }
-  if (kind === 'deployments') return method === 'DELETE' ? stop(call) : undefined
-  if (kind === 'apps' && method === 'POST' && rest === '') return createApp(call)
-  if (kind === 'apps' && method === 'PUT' && rest !== '') return putApp(call)
-  if (kind === 'apps' && method === 'DELETE' && rest !== '') return removeApps(call, [call.id])
-  if (kind === 'groups' && (method === 'PUT' || method === 'POST')) return putGroup(call)
-  if (kind === 'groups' && method === 'DELETE') return removeApps(call, within(state, call.id || '/'))
-  return undefined
+export type Call = {
+  readonly state: MarathonState
+  /** From the path; `/` if it names none. */
+  readonly id: string
+  readonly query: URLSearchParams
+  readonly body: Json
 }
 
-type Call = { readonly request: Request; readonly state: MarathonState; readonly id: string }
+export const writes: Readonly<Record<string, (call: Call) => Promise<Answer>>> = {
+  'POST apps': call => create(call, 'app'),
+  'PUT apps': putApps,
+  'PATCH apps': putApps,
+  'DELETE apps': removeApp,
+  'POST pods': call => create(call, 'pod'),
+  'PUT pods': putPod,
+  'DELETE pods': removePod,
+  'POST groups': createGroup,
+  'PUT groups': putGroup,
+  'PATCH groups': patchGroup,
+  'DELETE groups': removeGroup,
+  'DELETE deployments': stop,
+}
 
-const absolute = (id: string): string => (id.startsWith('/') ? id : `/${id}`)
-const notValid = (details: readonly Violation[]): Answer => json({ message: 'Object is not valid', details }, 422)
-const unknown = (id: string): Answer => json({ message: `App '${id}' does not exist` }, 404)
-const within = (state: MarathonState, group: string): readonly string[] =>
-  state.apps.map(({ id }) => id).filter(id => id.startsWith(group === '/' ? '/' : `${group}/`))
+const notAllowed = () => new Refused(405, 'Method Not Allowed')
 
-async function bodyOf(request: Request): Promise<JsonObject | Answer> {
-  try {
-    const body = parseJson(await request.body())
-    if (isObject(body)) return body
-  } catch {
-    // said below
+async function deploy(
+  { state, query }: Call,
+  tree: Tree,
+  status = 200,
+  force = query.get('force') === 'true',
+): Promise<Answer> {
+  return begun(await state.deploy(tree, { force }), status)
+}
+
+function begun({ id, version }: { id: string; version: string }, status: number): Answer {
+  const answer = json({ version, deploymentId: id }, status)
+  return { ...answer, headers: { ...answer.headers, 'Marathon-Deployment-Id': id } }
+}
+
+async function deployAndShow(call: Call, app: App, status: number): Promise<Answer> {
+  const answer = await deploy(call, withApp(call.state, app), status)
+  const deployments = [{ id: answer.headers['Marathon-Deployment-Id'] }]
+  const tasks = { tasksStaged: 0, tasksRunning: 0, tasksHealthy: 0, tasksUnhealthy: 0, tasks: [], deployments }
+  // This answer does not have the chosen service ports yet.
+  const view = { ...definitionView(call.state.app(app.id) ?? app), ...app.definition }
+  return { ...answer, body: JSON.stringify(app.kind === 'app' ? { ...view, ...tasks } : view) }
+}
+
+async function create(call: Call, kind: Kind): Promise<Answer> {
+  const { state, id, body } = call
+  if (id !== '/') throw new Refused(501, `The lab does not simulate POST of ${id}`)
+  const app = accepted(kind, body, { settings: state.settings })
+  if (state.find(kind, app.id))
+    throw new Refused(409, `${kind === 'app' ? 'An app' : 'A pod'} with id [${app.id}] already exists.`)
+  return deployAndShow(call, app, 201)
+}
+
+async function putApps(call: Call): Promise<Answer> {
+  const { state, id, body } = call
+  if (/\/(restart|tasks|versions)$/.test(id)) throw notAllowed()
+  if (id !== '/') return deploy(call, withApp(state, updated(call)), state.find('app', id) ? 200 : 201)
+  if (!Array.isArray(body))
+    throw new Refused(422, 'Invalid JSON', { details: [{ path: '', errors: ['error.expected.jsarray'] }] })
+  if (body.some(each => textAt(each, 'id') === ''))
+    throw new Refused(422, 'requirement failed: App Update must have app id set')
+  const apps = body.map(each => updated({ ...call, body: each, id: absolute(textAt(each, 'id')) }))
+  return deploy(call, apps.reduce<Tree>(withApp, state))
+}
+
+function updated({ state, id, query, body }: Call): App {
+  const before = state.find('app', id)?.definition
+  const given = Object.fromEntries(
+    Object.entries(isObject(body) ? body : {}).filter(([name, value]) => name !== 'id' && value !== null),
+  )
+  if (given.version) {
+    if (Object.keys(given).length > 1)
+      throw notValid('/', "The 'version' field may only be combined with the 'id' field.")
+    const then = state.versionsOf(id).find(({ version }) => version === given.version)
+    if (!before || !then) throw new Refused(404, `App '${id}' does not exist`)
+    return then
   }
-  return json({ message: 'Invalid JSON', details: [{ path: '', errors: ['error.expected.jsobject'] }] }, 400)
+  // The real one loses these, too.
+  const whole: JsonObject =
+    query.get('partialUpdate') === 'false'
+      ? { ...given, executorResources: null }
+      : {
+          ...before,
+          executorResources: null,
+          resourceLimits: null,
+          ...(given.ports ? { portDefinitions: null } : {}),
+          ...(given.uris ? { fetch: null } : {}),
+          ...given,
+        }
+  const around = { settings: state.settings, before, lasting: true } as const
+  const { upgradeStrategy = null, unreachableStrategy = null } = accepted('app', { ...whole, id }, around).definition
+  // It validates after it has filled in the strategies.
+  return accepted('app', { ...whole, id, upgradeStrategy, unreachableStrategy }, around)
 }
 
-const isAnswer = (found: JsonObject | Answer): found is Answer => 'headers' in found && 'status' in found
-
-async function createApp({ request, state }: Call): Promise<Answer> {
-  const asked = await bodyOf(request)
-  if (isAnswer(asked)) return asked
-  const id = absolute(textAt(asked, 'id'))
-  if (state.app(id)) return json({ message: `An app with id [${id}] already exists.` }, 409)
-  const found = violations(id, asked)
-  if (found.length > 0) return notValid(found)
-  const version = new Date().toISOString()
-  const app = appOf(id, asked, version, undefined)
-  const answer = await deploy(request, state, { put: [app] }, version, 201)
-  return answer.status === 201 ? { ...answer, body: JSON.stringify({ id, ...app.definition, version }) } : answer
+async function removeApp(call: Call): Promise<Answer> {
+  const { state, id, query } = call
+  if (id === '/') throw notAllowed()
+  if (!state.find('app', id)) throw new Refused(404, `App '${id}' does not exist`)
+  // The only request that forces unless it is told not to.
+  return deploy(call, without(state, id), 200, query.get('force') !== 'false')
 }
 
-async function putApp({ request, state, id: named }: Call): Promise<Answer> {
-  const asked = await bodyOf(request)
-  if (isAnswer(asked)) return asked
-  const id = absolute(textAt(asked, 'id') || named)
-  const before = state.app(id)
-  // With a version, the app is set back to what it was then; the lab keeps no versions but the last.
-  const back = textAt(asked, 'version')
-  if (before && back !== '' && back !== before.version) return unknown(id)
-  const partial = request.query.get('partialUpdate') !== 'false'
-  const whole =
-    before && back !== '' ? before.definition : before && partial ? { ...before.definition, ...asked } : asked
-  const found = violations(id, whole)
-  if (found.length > 0) return notValid(found)
-  const version = new Date().toISOString()
-  const app = appOf(id, whole, version, before)
-  return deploy(request, state, { put: [app] }, version, before ? 200 : 201)
-}
-
-/** Everything in the group is replaced; what the update does not name goes. */
-async function putGroup({ request, state, id: named }: Call): Promise<Answer> {
-  const asked = await bodyOf(request)
-  if (isAnswer(asked)) return asked
-  const id = absolute(named || textAt(asked, 'id'))
-  if (request.method === 'POST' && (id === '/' || within(state, id).length > 0))
-    return json({ message: `Group ${id} is already created. Use PUT to change this group.` }, 409)
-  const version = new Date().toISOString()
-  const put = appsIn(asked, id).map(({ id: app, asked: definition }) => ({
-    found: violations(app, definition),
-    app: appOf(app, definition, version, state.app(app)),
-  }))
-  const found = put.flatMap(each => each.found)
-  if (found.length > 0) return notValid(found)
-  const stays = new Set(put.map(({ app }) => app.id))
-  const remove = within(state, id).filter(app => !stays.has(app))
-  return deploy(
-    request,
-    state,
-    { put: put.map(({ app }) => app), remove },
-    version,
-    request.method === 'POST' ? 201 : 200,
+async function putPod(call: Call): Promise<Answer> {
+  const { state, id, body } = call
+  return deployAndShow(
+    call,
+    accepted('pod', body, { settings: state.settings, before: state.find('pod', id)?.definition }),
+    200,
   )
 }
 
-function appsIn(group: JsonObject, id: string): readonly { readonly id: string; readonly asked: JsonObject }[] {
-  const below = (child: Json) => {
-    const own = textAt(child, 'id')
-    return own.startsWith('/') ? own : `${id === '/' ? '' : id}/${own}`
-  }
-  return [
-    ...listAt(group, 'apps').flatMap(app => (isObject(app) ? [{ id: below(app), asked: app }] : [])),
-    ...listAt(group, 'groups').flatMap(child => (isObject(child) ? appsIn(child, below(child)) : [])),
-  ]
+async function removePod(call: Call): Promise<Answer> {
+  if (!call.state.find('pod', call.id)) throw notFound(`Pod '${call.id}'`)
+  return { ...(await deploy(call, without(call.state, call.id), 202)), body: '' }
 }
 
-async function removeApps({ request, state, id }: Call, remove: readonly string[]): Promise<Answer> {
-  if (remove.length === 0) return json({ message: `Group '${id}' does not exist` }, 404)
-  const missing = remove.find(app => !state.app(app))
-  if (missing !== undefined) return unknown(missing)
-  return deploy(request, state, { remove }, new Date().toISOString(), 200)
+async function createGroup(call: Call): Promise<Answer> {
+  const { state, body } = call
+  const id = absolute(textAt(body, 'id'), call.id)
+  if (state.hasGroup(id)) throw new Refused(409, `Group ${id} is already created. Use PUT to change this group.`)
+  if (state.find('app', id)) throw new Refused(409, `An app with the path ${id} already exists.`)
+  return putGroup({ ...call, id }, 201)
 }
 
-async function stop({ request, state, id }: Call): Promise<Answer> {
+async function putGroup(call: Call, status = 200): Promise<Answer> {
+  const { state, id, body, query } = call
+  const tree = withGroupBody(
+    state,
+    { ...(isObject(body) ? body : {}), id: id === '/' ? textAt(body, 'id') || id : id },
+    state.settings,
+  )
+  return query.get('dryRun') === 'true' ? json({ steps: stepsBetween(state, tree) }) : deploy(call, tree, status)
+}
+
+async function patchGroup(call: Call): Promise<Answer> {
+  const { state, id, body } = call
+  if (id === '/') throw notAllowed()
+  if (!state.hasGroup(id)) throw notFound(`Group '${id}'`)
+  await putGroup({ ...call, body: { enforceRole: isObject(body) ? (body.enforceRole ?? null) : null } })
+  return { status: 200, headers: {}, body: '' }
+}
+
+async function removeGroup(call: Call): Promise<Answer> {
+  if (!call.state.hasGroup(call.id)) throw new Refused(404, `Group '${call.id}' does not exist`)
+  return deploy(call, without(call.state, call.id))
+}
+
+async function stop({ state, id, query }: Call): Promise<Answer> {
   const found = state.deployments.find(deployment => `/${deployment.id}` === id)
-  if (!found) return json({ message: `DeploymentPlan ${id.slice(1)} does not exist` }, 404)
-  if (request.query.get('force') !== 'true') return json({ message: 'The lab does not roll a deployment back' }, 501)
-  await state.cancel(found.id)
-  return { status: 202, headers: {}, body: '' }
-}
-
-async function deploy(
-  { method, path, query }: Request,
-  state: MarathonState,
-  change: { readonly put?: readonly App[]; readonly remove?: readonly string[] },
-  version: string,
-  status: number,
-): Promise<Answer> {
-  const locks = state.lockedBy([...(change.put ?? []).map(({ id }) => id), ...(change.remove ?? [])])
-  // Only the deletion of an app forces unless it is told not to (AppsResource.delete).
-  const force = query.get('force') ?? String(method === 'DELETE' && path.startsWith('/v2/apps/'))
-  if (locks.length > 0 && force !== 'true') {
-    const message =
-      "App is locked by one or more deployments. Override with the option '?force=true'. View details at '/v2/deployments/<DEPLOYMENT_ID>'."
-    return json({ message, deployments: locks.map(({ id }) => ({ id })) }, 409)
+  if (!found) throw notFound(`DeploymentPlan ${id.slice(1)}`)
+  if (query.get('force') === 'true') {
+    await state.cancel(found.id)
+    return { status: 202, headers: {}, body: '' }
   }
-  for (const { id } of locks) await state.cancel(id)
-  const { id } = await state.deploy(change, version)
-  const answer = json({ version, deploymentId: id }, status)
-  return { ...answer, headers: { ...answer.headers, 'Marathon-Deployment-Id': id } }
+  const apps = [...state.apps.filter(app => ![...found.apps, ...found.pods].includes(app.id)), ...found.before]
+  const groups = state.groups.filter(
+    group => !found.newGroups.includes(group.id) || apps.some(app => isWithin(app.id, group.id)),
+  )
+  // After every rollback, the version is the time at which Marathon started.
+  return begun(await state.deploy({ apps, groups }, { force: true, version: state.startedAt }), 200)
 }

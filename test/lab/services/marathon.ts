@@ -1,4 +1,5 @@
 // Simulated Marathon (unit dcos-marathon, port 8080): elected in the real ZooKeeper, keeps its apps' instances on the agents.
+
 import { Scheduler } from '../real-mesos/scheduler.ts'
 import { faultIsOn } from './faults.ts'
 import { type Answer, json, plain, type Request, serve, unauthorized } from './http.ts'
@@ -7,10 +8,10 @@ import { messageOf, type ToFramework } from './lab-messages.ts'
 import { LeaderLatch } from './leader-latch.ts'
 import { passOn } from './leader-proxy.ts'
 import { dial, type Link } from './link.ts'
+import { answerAsLeader } from './marathon-api.ts'
 import { MarathonState } from './marathon-state.ts'
 import { keepFrameworkId, loadFrameworkId } from './marathon-store.ts'
-import { apps, deployments, groups, info, type MarathonFacts, metrics, oneApp } from './marathon-views.ts'
-import { write } from './marathon-writes.ts'
+import { type MarathonFacts, metrics } from './marathon-views.ts'
 import { componentsOf, installedVersion, readNodeConfig } from './node-config.ts'
 import type { ZookeeperSession } from './zookeeper-session.ts'
 
@@ -101,17 +102,6 @@ async function receive(session: ZookeeperSession, message: ToFramework): Promise
   if (awaited.length === 0) await state.reconcile(agents, task => link?.send(task))
 }
 
-const views: Readonly<Record<string, (of: MarathonFacts) => Json>> = {
-  '/v2/info': info,
-  '/v2/apps': apps,
-  '/v2/groups': of => groups(of),
-  '/v2/deployments': deployments,
-  '/v2/pods': () => [],
-  '/v2/pods/::status': () => [],
-  '/v2/queue': () => ({ queue: [] }),
-  '/v2/leader': of => ({ leader: of.leader ?? '' }),
-}
-
 /** Changes are taken one after the other. */
 let changing: Promise<unknown> = Promise.resolve()
 
@@ -126,20 +116,11 @@ async function answer(request: Request): Promise<Answer> {
   return passOn(request, leader, { 'X-Marathon-Leader': `http://${leader}` })
 }
 
-async function asLeader(request: Request, leading: MarathonState): Promise<Answer> {
-  const { method, path } = request
-  const view = views[path]
-  if (method === 'GET' && view) return json(view(facts()))
-  if (method === 'GET' && path.startsWith('/v2/apps/')) return appAnswer(path.slice('/v2/apps'.length))
-  const done = changing.then(() => write(request, leading))
+function asLeader(request: Request, leading: MarathonState): Promise<Answer> {
+  if (request.method === 'GET') return answerAsLeader(request, leading, facts())
+  const done = changing.then(() => answerAsLeader(request, leading, facts()))
   changing = done.catch(() => undefined)
-  const written = await done
-  return written ?? json({ message: `The lab does not simulate ${method} ${path}` }, view ? 405 : 404)
-}
-
-function appAnswer(id: string): Answer {
-  const found = oneApp(facts(), id)
-  return found ? json(found) : json({ message: `App '${id}' does not exist` }, 404)
+  return done
 }
 
 await serve(address, port, answer)

@@ -1,6 +1,6 @@
 // Rules about health checks.
 
-import type { LocatedValue } from '../../located-value.ts'
+import type { LocatedValue } from '../../../marathon/located-value.ts'
 import { everyContainer, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
 
 export const noHealthCheck: Rule = {

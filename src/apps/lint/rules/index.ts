@@ -1,12 +1,13 @@
 // Lists all rules of `apps lint`, in the order of its help.
+
 import type { Explained, Rule } from '../rule.ts'
 import { noAgentFits } from './agents.ts'
 import { deploymentCannotProceed, deploymentStopsEverything, singleInstance } from './deployment.ts'
-import { invalidId, invalidValue, oldField, relativeId, unknownField } from './fields.ts'
+import { oldField, relativeId } from './fields.ts'
 import { impatientHealthCheck, noHealthCheck, uselessHealthCheck } from './health.ts'
 import { dockerContainerizer, imageFromPublicRegistry, imageLatest, imageWithoutTag } from './images.ts'
+import { marathonRules } from './marathon.ts'
 import { tooLittleMemory } from './memory.ts'
-import { acceptedRoles, invalidConstraint } from './placement.ts'
 import {
   credentialsInUrl,
   downloadCanChange,
@@ -15,12 +16,8 @@ import {
   secretInEnvironment,
 } from './secrets.ts'
 
-export const rules: readonly Rule[] = [
-  invalidId,
-  invalidValue,
-  unknownField,
-  invalidConstraint,
-  acceptedRoles,
+/** About what Marathon would accept. */
+export const riskRules: readonly Rule[] = [
   noAgentFits,
   deploymentCannotProceed,
   deploymentStopsEverything,
@@ -41,6 +38,8 @@ export const rules: readonly Rule[] = [
   relativeId,
   oldField,
 ]
+
+export const rules: readonly Explained[] = [...Object.values(marathonRules), ...riskRules]
 
 /** A finding of `apps lint` itself. */
 export const brokenFile = {

@@ -1,6 +1,6 @@
 // Rules about memory: Mesos kills containers that use too much.
 
-import type { LocatedValue } from '../../located-value.ts'
+import type { LocatedValue } from '../../../marathon/located-value.ts'
 import { everyContainer, type Rule } from '../rule.ts'
 import type { Container } from '../workload.ts'
 

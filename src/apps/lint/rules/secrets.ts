@@ -1,6 +1,6 @@
 // Rules about secrets and downloads. Findings never contain values.
 
-import type { LocatedValue } from '../../located-value.ts'
+import type { LocatedValue } from '../../../marathon/located-value.ts'
 import { everyContainer, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
 import type { Container } from '../workload.ts'
 

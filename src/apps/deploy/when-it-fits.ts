@@ -1,0 +1,57 @@
+// Starts a deployment as soon as Marathon takes another one.
+
+import { setTimeout as wait } from 'node:timers/promises'
+import { Failed } from '../../base/errors.ts'
+import { listSome } from '../../cluster/list-some.ts'
+import type { Performer } from '../../engine/ports.ts'
+import type { Service } from '../../http/service.ts'
+import { TooManyDeployments } from '../../marathon/begin-deployment.ts'
+import { deployments } from '../../marathon/marathon.ts'
+import { waitingDeployments } from '../../marathon/waiting-deployments.ts'
+import { quoteIfNeeded } from '../../ssh/quote.ts'
+import { leadingMarathon } from '../../survey/marathon.ts'
+import type { World } from '../../world/world.ts'
+
+const askEvery = 2_000
+
+/** Tries again while Marathon has too many deployments. It looks first each time: others work on the cluster, too. */
+export const whenItFits = <A extends { readonly do: string; readonly within: number }>(
+  does: Performer<A, World>,
+): Performer<A, World> => ({
+  ...does,
+  async perform(action, world, context) {
+    const begun = performance.now()
+    let last = ''
+    for (;;) {
+      try {
+        return await does.perform(action, world, context)
+      } catch (error) {
+        if (!(error instanceof TooManyDeployments)) throw error
+      }
+      const { state, advice } = await crowding((await leadingMarathon(world)).marathon)
+      if (performance.now() - begun > action.within * 1000) throw new Failed(`${state}. ${advice}`)
+      if (state !== last) context.say(state)
+      last = state
+      await wait(askEvery, undefined, { signal: context.signal })
+      const found = await does.look(action, world, context)
+      if (typeof found === 'object') throw new Failed(found.unclear)
+    }
+  },
+})
+
+async function crowding(marathon: Service) {
+  const running = await deployments(marathon)
+  const waiting = await waitingDeployments(marathon, running)
+  const reasons =
+    waiting.length > 0
+      ? `: ${listSome(
+          waiting.map(({ reason }) => reason),
+          '; ',
+        )}`
+      : ''
+  return {
+    state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
+    // It refuses rollbacks as well.
+    advice: `Give them what they need, or stop one: \`dcos marathon deployment stop ${quoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
+  }
+}

@@ -1,0 +1,51 @@
+// Finds what is wrong with aliases and merge keys, before they are expanded.
+import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Node } from 'yaml'
+
+/** Levels. More would exhaust the stack of everything that walks through the value. */
+export const deepestNesting = 200
+
+export const nestedTooDeeply = 'it is nested too deeply'
+export const tooManyAliases = 'its aliases stand for too many values'
+
+const mostValues = 2_000_000
+/** The parser searches the document for each alias, so one counts as many values. */
+const costOfAlias = 200
+
+export class YamlMistake extends Error {
+  /** Characters from the start. */
+  readonly at: number
+  constructor(node: Node, says: string) {
+    super(says)
+    this.at = node.range?.[0] ?? 0
+  }
+}
+
+/** Takes the contents of all documents of a file. @throws YamlMistake */
+export function checkExpansion(contents: readonly unknown[]): void {
+  const anchors = new Map<string, Node>()
+  const targets = new Map<Node, Node | undefined>()
+  const resolved = (node: unknown) => (isAlias(node) ? targets.get(node) : node)
+  let values = 0
+  const walk = (node: unknown, depth: number, isCopy: boolean): void => {
+    if (!isNode(node)) return
+    values += isAlias(node) ? costOfAlias : 1
+    if (values > mostValues) throw new YamlMistake(node, tooManyAliases)
+    if (depth > deepestNesting) throw new YamlMistake(node, nestedTooDeeply)
+    if (isAlias(node)) {
+      if (!isCopy) targets.set(node, anchors.get(node.source))
+      if (!resolved(node)) throw new YamlMistake(node, `there is no anchor &${node.source} above it in this document`)
+      walk(resolved(node), depth, true)
+    } else if (node.anchor && !isCopy) anchors.set(node.anchor, node)
+    for (const item of isCollection(node) ? node.items : []) {
+      for (const part of isPair(item) ? [item.key, item.value] : [item]) walk(part, depth + 1, isCopy)
+      if (!isPair(item) || !isScalar(item.key) || item.key.source !== '<<' || item.key.type !== 'PLAIN') continue
+      const merged = resolved(item.value)
+      if (!(isSeq(merged) ? merged.items.map(resolved) : [merged]).every(isMap))
+        throw new YamlMistake(item.key, 'a merge key needs an object or a list of objects, as in <<: *defaults')
+    }
+  }
+  for (const each of contents) {
+    anchors.clear()
+    walk(each, 0, false)
+  }
+}

@@ -1,0 +1,217 @@
+// Health checks, checks and readiness checks.
+import type { LocatedValue } from '../located-value.ts'
+import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
+import { portsOfApp } from './networks.ts'
+import { type FieldShapes, shape } from './shape.ts'
+
+const { count, either, flag, int, list, name, object, path, port, portName, requiredText, set, text, word } = shape
+
+export const commandField = either(
+  command =>
+    command.at('shell').isThere
+      ? object({ shell: requiredText() })
+      : object({ argv: list(text(), { required: true, min: 1 }) }),
+  { required: true },
+)
+
+const exec = object({ command: commandField }, { strict: true })
+const scheme = word(['HTTP', 'HTTPS'], { default: 'HTTP' })
+const times = {
+  intervalSeconds: count({ default: 60 }),
+  timeoutSeconds: count({ default: 20 }),
+  delaySeconds: count({ default: 15 }),
+}
+const tolerance = { gracePeriodSeconds: count({ default: 300 }), maxConsecutiveFailures: count({ default: 3 }) }
+const target = { portIndex: port(), port: port() }
+
+export const appCheckFields: FieldShapes = {
+  healthChecks: set(
+    object({
+      protocol: word(['HTTP', 'HTTPS', 'TCP', 'COMMAND', 'MESOS_TCP', 'MESOS_HTTP', 'MESOS_HTTPS'], {
+        default: 'HTTP',
+      }),
+      path: text(),
+      ...target,
+      command: object({ value: text({ required: true }) }, { strict: true }),
+      ipProtocol: word(['IPv4', 'IPv6'], { default: 'IPv4' }),
+      ignoreHttp1xx: flag(),
+      ...tolerance,
+      ...times,
+      timeoutSeconds: int({ default: 20 }),
+    }),
+  ),
+  check: object(
+    { http: object({ ...target, path: path(), scheme }), tcp: object(target), exec, ...times },
+    { since: 8 },
+  ),
+  readinessChecks: list(
+    object({
+      name: text({ min: 1, default: 'readinessCheck' }),
+      protocol: scheme,
+      path: path({ default: '/' }),
+      portName: portName({ default: 'http-api' }),
+      intervalSeconds: count({ default: 30 }),
+      timeoutSeconds: count({ min: 1, default: 10 }),
+      httpStatusCodesForReady: set(int(), { min: 1, default: [200] }),
+      preserveLastResponse: flag({ default: false }),
+    }),
+  ),
+}
+
+const endpoint = name({ required: true })
+const podCheck = { http: object({ endpoint, path: path(), scheme }), tcp: object({ endpoint }), exec, ...times }
+
+export const podCheckFields: FieldShapes = {
+  healthCheck: object({ ...podCheck, ...tolerance }),
+  check: object(podCheck),
+}
+
+/** Marathon gives them `portIndex` 0, at the latest with the next PUT or restart. */
+export const checksWithoutPort = (app: Pick<LocatedValue, 'at'>): readonly LocatedValue[] =>
+  app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(name => check.at(name).isThere))
+
+export function appChecks(draft: Draft): void {
+  const { written } = draft
+  const hasMappings =
+    draft.at('container', 'portMappings').isThere &&
+    (written.at('container').isThere || written.at('ipAddress').isThere)
+  for (const check of checksWithoutPort(draft)) {
+    if (hasMappings || written.at('portDefinitions').items.length > 0) draft.set(check.at('portIndex'), 0)
+    else if (/^(HTTPS?|TCP)$/.test(check.at('protocol').text ?? ''))
+      draft.warn(
+        check,
+        'If the app is created by POST, this check gets no port and never succeeds.',
+        'add "portIndex": 0',
+      )
+  }
+  const checks = draft.at('healthChecks')
+  for (const check of checks.items) healthCheck(draft, check)
+  const byMesos = checks.items.filter(check => check.at('protocol').text?.startsWith('MESOS'))
+  if (new Set(byMesos.map(({ value }) => JSON.stringify(value))).size > 1)
+    draft.refuse(checks, 'AppDefinition can contain at most one Mesos health check', 'keep one of them', atTop)
+  if (draft.at('check').isThere) generalCheck(draft, draft.at('check'))
+  readinessChecks(draft, draft.at('readinessChecks'))
+}
+
+function checkPort(draft: Draft, check: LocatedValue, subject: string, reportedAt = check.path): void {
+  const [index, ports] = [check.at('portIndex').number, portsOfApp(draft).length]
+  if (index === undefined ? check.at('port').isThere || ports === 1 : index < ports) return
+  const advice =
+    ports === 0 ? 'give the app a port' : `set "portIndex" to ${ports === 1 ? 0 : `one of 0 to ${ports - 1}`}`
+  draft.refuse(
+    check.at('portIndex'),
+    `${subject} must address an element of the ports array or container port mappings.`,
+    advice,
+    {
+      message: `The check names ${index === undefined ? 'no port' : `port ${index}`}, and the app has ${['no port', 'only port 0'][ports] ?? `ports 0 to ${ports - 1}`}.`,
+      reportedAt,
+    },
+  )
+}
+
+function healthCheck(draft: Draft, check: LocatedValue): void {
+  const { text: protocol = '' } = check.at('protocol')
+  const [hasCommand, where] = [check.at('command').isThere, `in a check by ${protocol}`]
+  if (
+    check.at('ipProtocol').text === 'IPv6' &&
+    !(protocol.startsWith('MESOS') && draft.at('container', 'type').text === 'DOCKER')
+  )
+    draft.refuse(
+      check,
+      'IPv6 can only be used for container type DOCKER and Mesos http/https/tcp health checks',
+      'remove "ipProtocol"',
+    )
+  if (hasCommand && (check.at('path').isThere || check.at('port').isThere))
+    draft.refuse(check, 'Invalid combination of HealthCheck parameters', 'remove "path" and "port"', withFailure)
+  else if (hasCommand && protocol !== 'COMMAND')
+    draft.refuse(
+      check,
+      `illegal protocol ${protocol} specified with command`,
+      'write "protocol": "COMMAND"',
+      withFailure,
+    )
+  else if (!hasCommand && protocol === 'COMMAND')
+    draft.refuse(
+      check,
+      'illegal protocol COMMAND for non-command health check',
+      'add "command": {"value": …}',
+      withFailure,
+    )
+  else if (hasCommand) draft.ignore(check.at('portIndex'), where)
+  else checkPort(draft, check, 'Health check port indices')
+  if (protocol.endsWith('TCP')) draft.ignore(check.at('path'), where)
+  if (/^(HTTPS?|TCP)$/.test(protocol)) draft.ignore(check.at('delaySeconds'), where, `use MESOS_${protocol}`, 15)
+  draft.ignore(check.at('ignoreHttp1xx'), where, 'remove it', protocol.startsWith('HTTP') ? false : undefined)
+}
+
+const waysOf = (check: LocatedValue): readonly LocatedValue[] =>
+  ['http', 'tcp', 'exec'].flatMap(way => fieldOfEach([check], way))
+const oneWay = 'write exactly one of "http", "tcp" and "exec"'
+
+function generalCheck(draft: Draft, check: LocatedValue): void {
+  const argv = check.at('exec', 'command', 'argv')
+  const [way, ...more] = waysOf(check)
+  if (!way || more.length > 0)
+    draft.refuse(check, 'illegal RAML Check: expected one of http, tcp or exec checks', oneWay, withFailure)
+  else if (!check.at('exec').isThere) checkPort(draft, way, 'check port index')
+  if (draft.at('container', 'type').text === 'DOCKER')
+    draft.refuse(
+      check,
+      "AppDefinition must not use 'checks' if using docker",
+      'use "healthChecks", or "type": "MESOS"',
+      atTop,
+    )
+  if (argv.isThere)
+    draft.refuse(
+      argv,
+      `ArgvList(List(${argv.items.map(({ text }) => text).join(', ')})) (of class mesosphere.marathon.state.ArgvList)`,
+      'write "shell" instead of "argv"',
+      {
+        is: 'breaks',
+        message: "THIS CHECK BREAKS MARATHON'S API FOR EVERYBODY. Nobody can list apps until this one is deleted.",
+      },
+    )
+}
+
+function checkTimeout(draft: Draft, check: LocatedValue): void {
+  const [timeout, interval] = [check.at('timeoutSeconds'), check.at('intervalSeconds').number ?? Infinity]
+  if ((timeout.number ?? 0) >= interval)
+    draft.refuse(
+      timeout,
+      `got ${timeout.number}, expected less than ${interval}`,
+      'set "timeoutSeconds" below "intervalSeconds"',
+    )
+}
+
+function readinessChecks(draft: Draft, checks: LocatedValue): void {
+  const { items, path } = checks
+  if (items.length > 1)
+    draft.refuse(checks, `got ${items.length}, expected 1 or less`, 'keep one of them', {
+      reportedAt: [...path, 'size'],
+    })
+  for (const check of items) {
+    const name = check.at('portName')
+    if (!portsOfApp(draft).some(port => port.at('name').text === name.text))
+      draft.refuse(
+        name,
+        `No port definition reference for portName ${name.text}`,
+        'set "portName" to the name of a port',
+      )
+    checkTimeout(draft, check)
+  }
+}
+
+export function podChecks(draft: Draft): void {
+  for (const container of draft.at('containers').items) {
+    draft.ignore(container.at('check'), 'in a pod', 'use "healthCheck"')
+    const check = container.at('healthCheck')
+    if (!check.isThere) continue
+    checkTimeout(draft, check)
+    if (waysOf(check).length !== 1) draft.refuse(check, 'Only one of http, tcp, or command may be specified', oneWay)
+    for (const at of fieldOfEach(waysOf(check), 'endpoint'))
+      if (!container.at('endpoints').items.some(each => each.at('name').text === at.text))
+        draft.refuse(at, 'contained in the container endpoints', 'add it to "endpoints"', {
+          message: `The container has no endpoint ${at.text}.`,
+        })
+  }
+}

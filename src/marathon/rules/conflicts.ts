@@ -1,0 +1,118 @@
+// What Marathon refuses because of other apps, pods and groups.
+import { groupOf, groupsAround } from '../ids.ts'
+import { LocatedValue } from '../located-value.ts'
+import type { Kind } from './interpret.ts'
+import type { Objection } from './objection.ts'
+import { volumesOf } from './volumes.ts'
+
+interface Member {
+  readonly kind: Kind
+  readonly id: string
+  readonly definition: unknown
+  /** As in `AppOrPod`. */
+  readonly dependsOn: readonly string[]
+}
+
+/** Each is reported for all who have a part in it. */
+export interface IdConflict extends Objection {
+  readonly id: string
+}
+
+export const conflictsAmong = (all: readonly Member[]): readonly IdConflict[] => [
+  ...sameIds(all),
+  ...sameVolumes(all),
+  ...circle(all.filter(({ kind }) => kind === 'app')),
+]
+
+const conflict = (
+  id: string,
+  path: Objection['path'],
+  reason: string,
+  advice: string,
+  message = `${reason}.`,
+): IdConflict => ({ id, is: 'invalid', path, reportedAt: [], reason, advice, message })
+
+function* sameIds(all: readonly Member[]): Iterable<IdConflict> {
+  const kinds = new Map(all.map(({ id, kind }) => [id, kind]))
+  const advice = 'rename one of them'
+  for (const { id, kind } of all) {
+    if (kinds.get(id) !== kind) yield conflict(id, ['id'], 'Applications and Pods may not share the same id', advice)
+    const taken = groupsAround(id).find(group => kinds.has(group))
+    if (taken === undefined) continue
+    const reason = `Groups and ${kinds.get(taken) === 'app' ? 'Applications' : 'Pods'} may not have the same identifier.`
+    for (const each of [taken, id])
+      yield conflict(
+        each,
+        ['id'],
+        reason,
+        advice,
+        `${taken} is the id of a group, and of an app or pod in ${groupOf(taken)}.`,
+      )
+  }
+}
+
+function* sameVolumes(all: readonly Member[]): Iterable<IdConflict> {
+  const isShared = (external: LocatedValue) =>
+    external.at('shared').value === true || external.at('options', 'capability', 'accessMode').text?.startsWith('MULTI')
+  const used = all.flatMap(({ id, definition }) =>
+    volumesOf(new LocatedValue(definition), 'external')
+      .map(volume => ({ id, external: volume.at('external') }))
+      .filter(({ external }) => !isShared(external)),
+  )
+  for (const users of Map.groupBy(
+    used,
+    ({ external }) => `${external.at('provider').text} ${external.at('name').text}`,
+  ).values())
+    for (const { id, external } of users) {
+      const [name, other] = [external.at('name'), users.find(user => user.id !== id)]
+      if (other)
+        yield conflict(
+          id,
+          name.path,
+          `Volume name '${name.text}' in ${id} conflicts with volume(s) of same name in app(s): ${other.id}`,
+          'rename it, or write "shared": true',
+        )
+    }
+}
+
+/** The first one that is found. */
+function circle(apps: readonly Member[]): readonly IdConflict[] {
+  // A group, written with a slash at its end, needs all its apps.
+  const needs = new Map<string, string[]>()
+  for (const { id, dependsOn } of apps.filter(app => app.dependsOn.length > 0)) {
+    needs.set(
+      id,
+      dependsOn.flatMap(other => [other, `${other}/`]),
+    )
+    for (const group of ['', ...groupsAround(id)]) {
+      const members = needs.get(`${group}/`) ?? []
+      members.push(id)
+      needs.set(`${group}/`, members)
+    }
+  }
+  for (const start of needs.keys()) {
+    const [way, onWay] = [[start], new Set([start])]
+    for (let last = way.at(-1); last !== undefined; last = way.at(-1)) {
+      const next = needs.get(last)?.pop()
+      if (next === undefined) {
+        onWay.delete(last)
+        way.pop()
+      } else if (onWay.has(next)) {
+        const ids = way.slice(way.indexOf(next)).filter(id => !id.endsWith('/'))
+        return ids.map((id, at) =>
+          conflict(
+            id,
+            ['dependencies'],
+            'Dependency graph has cyclic dependencies.',
+            'remove a dependency, here or in a group',
+            `${id} depends on itself${ids.length > 1 ? `, through ${ids[at + 1] ?? ids[0]}` : ''}.`,
+          ),
+        )
+      } else {
+        onWay.add(next)
+        way.push(next)
+      }
+    }
+  }
+  return []
+}

@@ -1,0 +1,92 @@
+// Constraints on the agents where instances run.
+import type { LocatedValue } from '../located-value.ts'
+import { type Draft, withFailure } from './draft.ts'
+import { shape } from './shape.ts'
+
+const { list, object, set, text, word } = shape
+
+const operators = ['UNIQUE', 'CLUSTER', 'GROUP_BY', 'LIKE', 'MAX_PER', 'UNLIKE', 'IS']
+
+export const appConstraintsField = set(list(text()))
+
+export const podConstraintsField = set(
+  object(
+    { fieldName: text({ required: true }), operator: word(operators, { required: true }), value: text() },
+    { strict: true },
+  ),
+)
+
+/** Java also knows quoted parts, flags, atomic groups and possessive quantifiers. */
+export function isJavaPattern(pattern: string): boolean {
+  const common = pattern
+    .replaceAll(/\\Q.*?(\\E|$)|\(\?[a-zU-]+\)/g, 'x')
+    .replaceAll(/\(\?(>|[a-zU-]+:)/g, '(')
+    .replaceAll(/([*+?}])\+/g, '$1')
+  try {
+    return Boolean(new RegExp(common))
+  } catch {
+    return false
+  }
+}
+
+type Mistake = readonly [reason: string, advice: string, message?: string]
+
+function mistakeIn(field: string | undefined, operator: string, value: string | undefined): Mistake | undefined {
+  if (field === '') return ['illegal constraint specification', 'begin with an attribute, or "hostname"']
+  const isInt = /^[+-]?\d+$/.test(value ?? '') && Math.abs(Number(value)) < 2 ** 31
+  const number = ['for example "2"', `${operator} needs a number.`] as const
+  const pattern = ['for example "rack-[1-3]"', `${operator} needs a regular expression.`] as const
+  switch (operator) {
+    case 'CLUSTER':
+      return undefined
+    case 'UNIQUE':
+      return value === undefined ? undefined : ['UNIQUE does not accept a value', 'remove the value']
+    case 'GROUP_BY':
+      return value === undefined || isInt
+        ? undefined
+        : ['GROUP BY must define an integer value or else no value at all', ...number]
+    case 'MAX_PER':
+      return isInt ? undefined : ['MAX_PER requires an integer value', ...number]
+    case 'LIKE':
+    case 'UNLIKE':
+      if (value === undefined) return ['LIKE and UNLIKE require a non-empty, regular expression value', ...pattern]
+      return isJavaPattern(value) ? undefined : ['is not a valid regular expression', ...pattern]
+    case 'IS':
+      return /^[\w/.-]*$/.test(value ?? '') ? undefined : ['IS only supports Mesos text and float values', 'use LIKE']
+    default:
+      return [
+        `operator must be one of the following ${operators.slice(0, -1).join(', ')} or IS`,
+        `use one of ${operators.join(', ')}`,
+        `There is no operator "${operator}".`,
+      ]
+  }
+}
+
+function refuse(draft: Draft, at: LocatedValue, [reason, advice, message]: Mistake, reportedAt = at.path): void {
+  draft.refuse(at, reason, advice, { reportedAt, ...(message ? { message } : {}) })
+}
+
+export function appConstraints(draft: Draft): void {
+  const { items, path } = draft.at('constraints')
+  for (const at of items) {
+    const parts = at.items.map(({ text }) => text)
+    const [field, written = '', value] = parts
+    const operator = written.toUpperCase()
+    const mistake: Mistake | undefined = [2, 3].includes(parts.length)
+      ? mistakeIn(field, operator, value)
+      : ['Each constraint must have either 2 or 3 fields', 'write [field, operator] or [field, operator, value]']
+    if (mistake) refuse(draft, at, mistake, path)
+    else if (operator !== written && Array.isArray(at.value)) {
+      // The only word whose letter case matters to Marathon. It still means the same constraint.
+      draft.refuse(at, `illegal constraint specification ${parts.join(',')}`, `write "${operator}"`, withFailure)
+      at.value[1] = operator
+    }
+  }
+}
+
+export function podConstraints(draft: Draft): void {
+  for (const at of draft.at('scheduling', 'placement', 'constraints').items) {
+    const mistake = mistakeIn(at.at('fieldName').text, at.at('operator').text ?? '', at.at('value').text)
+    if (mistake) refuse(draft, at, mistake)
+  }
+}

@@ -1,0 +1,219 @@
+// What runs: commands, images, downloads and resources.
+import type { LocatedValue } from '../located-value.ts'
+import { commandField, podCheckFields } from './checks.ts'
+import { asDouble, atTop, type Draft, fieldOfEach } from './draft.ts'
+import { endpointsField, portMappingsField } from './networks.ts'
+import { checkSecret, podEnvironmentField } from './secrets.ts'
+import { type FieldShapes, hasNothing, shape } from './shape.ts'
+import { appVolumesField, volumeMountsField } from './volumes.ts'
+
+const { amount, count, either, flag, int, labels, list, name, object, path, requiredText, text, word } = shape
+const required = { required: true } as const
+const off = flag({ default: false })
+
+const resources = {
+  cpus: amount({ default: 1 }),
+  mem: amount({ default: 128 }),
+  disk: amount({ default: 0 }),
+  gpus: count({ default: 0 }),
+}
+// Marathon rounds the least values of its specification down: that of `cpus` is 0.1 there.
+const ofExecutor = {
+  cpus: amount({ default: 0.1 }),
+  mem: amount({ min: 32, default: 32 }),
+  disk: amount({ min: 10, default: 10 }),
+}
+const limit = either(value => (value.text === undefined ? amount() : text()))
+const resourceLimits = object({ cpus: limit, mem: limit }, { since: 10 })
+const artifacts = list(
+  object({ uri: path(required), extract: flag({ default: true }), executable: off, cache: off, destPath: path() }),
+)
+const pullConfig = object({ secret: requiredText() })
+const linuxInfo = object(
+  {
+    seccomp: object({ profileName: text(), unconfined: off }),
+    ipcInfo: object({ mode: word(['PRIVATE', 'SHARE_PARENT'], required), shmSize: int() }, { since: 9 }),
+  },
+  { since: 8 },
+)
+
+export const appContainerFields: FieldShapes = {
+  cmd: text({ min: 1 }),
+  args: list(text()),
+  user: text(),
+  tty: flag(),
+  ...resources,
+  resourceLimits,
+  executor: text({
+    default: '',
+    pattern: { test: path => path === '//cmd' || !/\/(\/|$)/.test(path), advice: 'write a path, or remove it' },
+  }),
+  executorResources: object(ofExecutor, { since: 6 }),
+  fetch: artifacts,
+  uris: list(text()),
+  container: object({
+    type: word(['MESOS', 'DOCKER'], { default: 'DOCKER' }),
+    docker: object({
+      image: requiredText(),
+      forcePullImage: off,
+      privileged: off,
+      parameters: list(object({ key: requiredText(), value: text(required) }), { default: [] }),
+      pullConfig,
+      credential: object({ principal: text(required), secret: text() }),
+      network: word(['BRIDGE', 'HOST', 'NONE', 'USER']),
+      portMappings: portMappingsField,
+    }),
+    volumes: appVolumesField,
+    portMappings: portMappingsField,
+    linuxInfo,
+  }),
+}
+
+export const podContainerFields: FieldShapes = {
+  user: text(),
+  executorResources: object(ofExecutor, { default: {} }),
+  linuxInfo: { ...linuxInfo, since: 9 },
+  legacySharedCgroups: flag({ since: 10 }),
+  containers: list(
+    object({
+      name: name(required),
+      exec: object({ command: commandField, overrideEntrypoint: flag() }, { strict: true }),
+      resources: object(resources, required),
+      resourceLimits,
+      image: object({
+        kind: word(['DOCKER'], required),
+        id: path(required),
+        pullConfig,
+        forcePull: flag(),
+        labels: labels(),
+      }),
+      endpoints: endpointsField,
+      environment: podEnvironmentField,
+      volumeMounts: volumeMountsField,
+      ...podCheckFields,
+      artifacts,
+      labels: labels(),
+      lifecycle: object({ killGracePeriodSeconds: amount() }),
+      linuxInfo,
+      user: text(),
+      tty: flag(),
+    }),
+    { required: true, min: 1 },
+  ),
+}
+
+const unknownSecret = 'pullConfig.secret must refer to an existing secret'
+
+export function appContainer(draft: Draft): void {
+  const [cmd, args, container] = [draft.at('cmd'), draft.at('args'), draft.at('container')]
+  const docker = container.at('docker')
+  if (cmd.isThere ? args.isThere : !args.isThere && !docker.isThere)
+    draft.refuse(
+      cmd.isThere ? args : draft.at(),
+      "AppDefinition must either contain one of 'cmd' or 'args', and/or a 'container'.",
+      cmd.isThere ? 'keep one of them' : 'add one of them',
+      {
+        ...atTop,
+        message: cmd.isThere
+          ? 'Marathon refuses cmd and args together.'
+          : 'There is nothing to run: no cmd, no args and no container with an image.',
+      },
+    )
+  if (cmd.text?.length === 1) draft.refuse(cmd, 'must not be an empty string', 'write at least two characters', atTop)
+  if (docker.at('credential').isThere)
+    draft.refuse(docker.at('credential'), 'must be empty', 'use "pullConfig" with a secret')
+  if (container.at('type').text === 'DOCKER') dockerEngine(draft, container)
+  else mesosEngine(draft, container)
+  if (draft.at('gpus').number) draft.needFeature(draft.at('gpus'), 'gpu_resources')
+  checkLimits(draft, draft.at('resourceLimits'), draft.at())
+  downloads(draft)
+}
+
+function dockerEngine(draft: Draft, container: LocatedValue): void {
+  const [docker, advice] = [container.at('docker'), 'write "type": "MESOS" in the container']
+  if (!docker.isThere) draft.refuse(docker, 'not defined', `add "docker": {"image": …}, or ${advice}`)
+  if (docker.at('pullConfig').isThere)
+    draft.refuse(docker.at('pullConfig'), 'pullConfig is not supported with Docker containerizer', advice)
+  if (draft.at('gpus').number)
+    draft.refuse(draft.at('gpus'), 'GPU resources only work with the Mesos containerizer', advice, atTop)
+  draft.ignore(container.at('linuxInfo'), 'in a DOCKER container', advice)
+}
+
+function mesosEngine(draft: Draft, container: LocatedValue): void {
+  const [docker, advice] = [container.at('docker'), 'remove it, or write "type": "DOCKER" in the container']
+  for (const at of [docker.at('network'), docker.at('portMappings')])
+    if (at.isThere) draft.refuse(at, 'must be empty', 'use "networks" and "container.portMappings"')
+  if (!hasNothing(docker.at('parameters').value)) draft.refuse(docker.at('parameters'), 'must be empty', advice)
+  checkSecret(draft, docker.at('pullConfig'), unknownSecret)
+  checkLinuxInfo(draft, container.at('linuxInfo'))
+  draft.ignore(docker.at('privileged'), 'in a MESOS container', advice, false)
+}
+
+function checkLinuxInfo(draft: Draft, info: LocatedValue): void {
+  const [seccomp, ipc] = [info.at('seccomp'), info.at('ipcInfo')]
+  const hasProfile = seccomp.at('profileName').isThere
+  if (seccomp.at('unconfined').value === hasProfile)
+    draft.refuse(
+      seccomp,
+      `Seccomp unconfined ${hasProfile ? 'can NOT be true when Profile is' : 'must be true when Profile is NOT'} defined`,
+      'write either "profileName" or "unconfined": true',
+    )
+  if (ipc.at('mode').text === 'SHARE_PARENT' && ipc.at('shmSize').isThere)
+    draft.refuse(ipc, 'ipcInfo shmSize can NOT be set when mode is SHARE_PARENT', 'remove "shmSize"')
+}
+
+function checkLimits(draft: Draft, limits: LocatedValue, requests: LocatedValue): void {
+  for (const [name, at] of limits.fields) {
+    const request = requests.at(name).number ?? 0
+    const advice = `write "unlimited", or ${request} or more`
+    if (at.text !== undefined && at.text !== 'unlimited')
+      draft.refuse(at, `'${at.text}' is an invalid resource limit. It must be 'unlimited' or a number`, advice)
+    if ((at.number ?? request) < request)
+      draft.refuse(
+        at,
+        `resource limit must be greater than or equal to requested resource (${asDouble(request)})`,
+        advice,
+      )
+  }
+}
+
+const archive = /^[^\s{}<>"|\\^`?#]*\.(tar|gz|tgz|tar\.bz2|tbz2|tar\.xz|txz|zip)([?#]|$)/
+
+/** The shortest entry of `fetch` that means the same as this one of `uris`. */
+export const artifactOf = (uri: string): { readonly uri: string; readonly extract?: false } =>
+  archive.test(uri) ? { uri } : { uri, extract: false }
+
+/** What java.net.URI refuses. */
+const noUri = /[\s{}<>"|\\^`]|%(?![\da-f]{2})|#.*#|^:|^\w+:\/\/[^/]*\/[^?#]*[[\]]/i
+
+function downloads(draft: Draft): void {
+  const [uris, fetch] = [draft.at('uris'), draft.at('fetch')]
+  for (const at of [...uris.items, ...fieldOfEach(fetch.items, 'uri')])
+    if (noUri.test(at.text ?? ''))
+      draft.refuse(at, 'URI has invalid syntax.', 'escape special characters, such as %20 for a space')
+  if (!uris.isThere) return
+  if (fetch.isThere) draft.refuse(uris, 'may not be set in conjunction with fetch', 'move them into "fetch"')
+  draft.fill(
+    fetch,
+    uris.items.map(({ text = '' }) => ({ extract: true, executable: false, cache: false, ...artifactOf(text) })),
+  )
+  draft.set(uris, undefined)
+}
+
+export function podContainers(draft: Draft): void {
+  const { items: containers, path } = draft.at('containers')
+  const seccomp = draft.at('linuxInfo', 'seccomp')
+  draft.refuseRepeated(fieldOfEach(containers, 'name'), 'container names must be unique', path)
+  if (draft.at('user').text === '') draft.refuse(draft.at('user'), 'must not be empty', 'remove it')
+  if (seccomp.isThere)
+    draft.refuse(seccomp, 'Seccomp configuration on executor level is not supported', 'move it into the containers')
+  else checkLinuxInfo(draft, draft.at('linuxInfo'))
+  for (const container of containers) {
+    const limits = container.at('resourceLimits')
+    if (limits.isThere && draft.at('legacySharedCgroups').value === true)
+      draft.refuse(limits, 'resourceLimits cannot be defined if legacySharedCgroups is enabled', 'remove one of them')
+    checkLimits(draft, limits, container.at('resources'))
+    checkLinuxInfo(draft, container.at('linuxInfo'))
+    checkSecret(draft, container.at('image', 'pullConfig'), unknownSecret)
+  }
+}

@@ -1,0 +1,66 @@
+// The body of a group, without the apps and groups in it.
+import { absolute, groupOf, isTopLevel } from '../ids.ts'
+import { atTop, type Circumstances, Draft, withFailure } from './draft.ts'
+import { checkEnding, idPattern } from './names.ts'
+import type { Objection } from './objection.ts'
+import { shape } from './shape.ts'
+
+const { amount, date, flag, list, set, status, text } = shape
+
+const fields = {
+  id: text({ min: 1, pattern: idPattern }),
+  apps: list(status()),
+  groups: list(status()),
+  pods: status(),
+  dependencies: set(text()),
+  enforceRole: flag({ since: 9 }),
+  scaleBy: amount(),
+  version: date(),
+}
+
+export function objectionsToGroup(body: unknown, around: Circumstances): readonly Objection[] {
+  const draft = new Draft(fields, body, around)
+  const { written, group } = draft
+  const name = written.at('id')
+  const id = absolute(name.text ?? '', group)
+  if (!name.isThere && group !== undefined)
+    draft.refuse(name, 'None.get', 'add "id"', { ...withFailure, message: 'The group has no id.' })
+  checkEnding(draft, name, atTop)
+  if (name.text && group !== undefined && groupOf(id) !== group)
+    draft.warn(name, `Marathon lists ${id} twice, because it is no child of ${group}.`, 'write a group for each level')
+  if (draft.at('enforceRole').value === true && !isTopLevel(id))
+    draft.refuse(
+      draft.at('enforceRole'),
+      `enforceRole can only be set for top-level groups, and ${id} is not top-level`,
+      'remove it',
+    )
+  for (const at of [written.at('version'), written.at('scaleBy')])
+    if (at.isThere && written.fields.length > 1)
+      draft.refuse(at, 'not allowed in conjunction with other properties.', 'remove it')
+  for (const at of written.at('dependencies').items)
+    if (at.text && !/^(\/|\.\.)/.test(at.text))
+      draft.warn(
+        at,
+        `Marathon reads this dependency as ${absolute(at.text, id)}.`,
+        `for the group beside it, write "../${at.text}"`,
+      )
+  draft.ignore(written.at('pods'), 'in a group', 'give each pod a file of its own, or deploy with dcosctl')
+  checkApps(draft, id)
+  return draft.objections
+}
+
+function checkApps(draft: Draft, group: string): void {
+  const ids = new Set<string>()
+  for (const app of draft.written.at('apps').items.toReversed()) {
+    const at = app.at('id')
+    if (!at.text) continue
+    const id = absolute(at.text, group)
+    if (group !== '/' && groupOf(id) !== group)
+      draft.refuse(at, `Identifier is not child of '${group}'`, `move it into the group ${groupOf(id)}`, {
+        message: `${id} is no child of the group ${group}.`,
+      })
+    if (ids.has(id))
+      draft.warn(at, 'Marathon ignores this app: a later one has the same id.', 'remove or rename one of them')
+    ids.add(id)
+  }
+}

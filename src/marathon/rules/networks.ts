@@ -1,0 +1,304 @@
+// Networks and ports.
+import { LocatedValue } from '../located-value.ts'
+import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
+import { type FieldShapes, shape } from './shape.ts'
+
+const { flag, int, labels, list, name, object, port, portName, set, text, word } = shape
+
+const protocol = word(['tcp', 'udp', 'udp,tcp'], { default: 'tcp' })
+
+export const networksField = list(
+  object({
+    mode: word(['container', 'container/bridge', 'host'], { default: 'container' }),
+    name: name({
+      pattern: {
+        test: name => /^[a-z0-9]([-a-z0-9_]*[a-z0-9])?$/.test(name),
+        advice: 'use lower-case letters, digits, hyphens and underscores',
+      },
+    }),
+    labels: labels(),
+  }),
+)
+
+export const portMappingsField = list(
+  object({
+    containerPort: port({ default: 0 }),
+    hostPort: port(),
+    servicePort: port({ default: 0 }),
+    name: portName(),
+    protocol,
+    labels: labels({ default: {} }),
+    networkNames: list(text()),
+  }),
+  { keepsEmpty: true },
+)
+
+const discoveryPort = object({
+  number: port({ default: 0 }),
+  name: portName({ required: true }),
+  protocol,
+  labels: labels(),
+})
+
+export const appNetworkFields: FieldShapes = {
+  networks: networksField,
+  portDefinitions: list(object({ port: port({ default: 0 }), name: portName(), protocol, labels: labels() }), {
+    keepsEmpty: true,
+  }),
+  requirePorts: flag({ default: false }),
+  ports: list(int(), { keepsEmpty: true }),
+  ipAddress: object({
+    networkName: text({ min: 1 }),
+    labels: labels(),
+    groups: set(text()),
+    discovery: object({ ports: list(discoveryPort) }),
+  }),
+}
+
+export const endpointsField = list(
+  object({
+    name: name({ required: true }),
+    containerPort: port({ min: 1 }),
+    hostPort: port(),
+    protocol: list(text(), { min: 1 }),
+    labels: labels(),
+    networkNames: list(text()),
+  }),
+)
+
+const networksOf = (draft: Draft, mode: string): readonly LocatedValue[] =>
+  draft.at('networks').items.filter(network => network.at('mode').text === mode)
+
+/** Of an app as Marathon shows it: its mappings, or its port definitions. */
+export const portsOfApp = (app: Pick<LocatedValue, 'at'>): readonly LocatedValue[] => [
+  ...app.at('container', 'portMappings').items,
+  ...app.at('portDefinitions').items,
+]
+
+/** Marathon chooses those that are 0. */
+export const servicePortsIn = (app: unknown): readonly LocatedValue[] =>
+  portsOfApp(new LocatedValue(app)).map(each => each.at(each.path[0] === 'container' ? 'servicePort' : 'port'))
+
+export function appNetworks(draft: Draft): void {
+  translatePorts(draft)
+  translateNetwork(draft)
+  draft.fill(draft.at('networks'), [{ mode: 'host' }])
+  checkNetworks(draft)
+  if (draft.at('container', 'type').text === 'DOCKER' && networksOf(draft, 'container').length > 1)
+    draft.refuse(
+      draft.at('networks'),
+      'may only specify a single container network when using the Docker container engine',
+      'keep one, or use "type": "MESOS"',
+      atTop,
+    )
+  const [mappings, old] = [draft.at('container', 'portMappings'), draft.at('container', 'docker', 'portMappings')]
+  if (mappings.isThere && old.items.length > 0)
+    draft.refuse(
+      old,
+      'cannot specify both portMappings and docker.portMappings',
+      'remove those in "docker"',
+      withFailure,
+    )
+  const given = mappings.isThere ? mappings : old
+  const onHost = networksOf(draft, 'host').length > 0
+  if (!onHost || given === old)
+    draft.refuseRepeated(fieldOfEach(given.items, 'name'), 'Port names must be unique.', given.path)
+  if (onHost) hostPorts(draft, given)
+  else mappedPorts(draft, given)
+  draft.set(old, undefined)
+  nameNetworks(draft)
+}
+
+/** `ports` is the old form of `portDefinitions`. */
+function translatePorts(draft: Draft): void {
+  const [ports, definitions] = [draft.at('ports'), draft.at('portDefinitions')]
+  if (!ports.isThere) return
+  const numbers = ports.items.map(({ value }) => value)
+  draft.refuseRepeated(ports.items, 'ports must be unique', [])
+  for (const [index, at] of ports.items.entries()) {
+    const { number = 0 } = at
+    if (number < 0)
+      draft.refuse(at, `got ${number}, expected 0 or more`, 'write 0 for any port', {
+        reportedAt: ['portDefinitions', index, 'port'],
+      })
+    if (number > 65_535)
+      draft.warn(at, `Marathon stores port ${number}, but refuses it in a restore.`, 'write 65535 or less')
+  }
+  if (
+    definitions.isThere &&
+    JSON.stringify(numbers) !== JSON.stringify(definitions.items.map(each => each.at('port').value))
+  )
+    draft.refuse(ports, 'cannot specify both ports and port definitions', 'remove "ports"', atTop)
+  draft.fill(
+    definitions,
+    numbers.map(port => ({ port, protocol: 'tcp' })),
+  )
+  draft.set(ports, undefined)
+}
+
+const modes = new Map([
+  ['HOST', 'host'],
+  ['BRIDGE', 'container/bridge'],
+  ['USER', 'container'],
+])
+
+/** `docker.network` and `ipAddress` are the old forms of `networks`. */
+function translateNetwork(draft: Draft): void {
+  const [networks, docker, address] = [
+    draft.at('networks'),
+    draft.at('container', 'docker', 'network'),
+    draft.at('ipAddress'),
+  ]
+  if (!docker.isThere && !address.isThere) return
+  if (networks.isThere && docker.isThere)
+    draft.refuse(docker, 'must not specify both container.docker.network and networks', 'keep only "networks"', atTop)
+  if (networks.isThere && address.isThere)
+    draft.refuse(address, 'must not specify both networks and ipAddress', 'keep only "networks"', atTop)
+  if (docker.text === 'NONE')
+    draft.refuse(docker, 'unsupported docker network type NONE', 'write "HOST", "BRIDGE" or "USER"', withFailure)
+  const [name, labels] = [address.at('networkName').text, address.at('labels').value]
+  const mode = modes.get(docker.text ?? '') ?? (name === draft.settings.bridgeName ? 'container/bridge' : 'container')
+  draft.fill(networks, [
+    { mode, ...(mode === 'container' && name ? { name } : {}), ...(mode !== 'host' && labels ? { labels } : {}) },
+  ])
+  if (address.isThere) translateAddress(draft, address)
+  draft.set(docker, undefined)
+}
+
+const anyMapping = () => ({ containerPort: 0, servicePort: 0, protocol: 'tcp', labels: {} })
+
+function translateAddress(draft: Draft, address: LocatedValue): void {
+  if (draft.at('portDefinitions').items.length > 0)
+    draft.refuse(
+      address,
+      'cannot specify both an IP address and port',
+      'use "networks" and "container.portMappings"',
+      atTop,
+    )
+  draft.fill(draft.at('container'), { type: 'MESOS', volumes: [] })
+  const [discovery, mappings] = [address.at('discovery'), draft.at('container', 'portMappings')]
+  const ports = discovery.at('ports').items.map(each => ({
+    ...anyMapping(),
+    ...Object.fromEntries(each.fields.map(([name, { value }]) => [name === 'number' ? 'containerPort' : name, value])),
+  }))
+  const advice = 'remove "discovery", and use "container.portMappings"'
+  if (discovery.isThere && draft.at('container', 'type').text === 'DOCKER')
+    draft.refuse(address, 'ipAddress/discovery is not allowed for Docker containers', advice)
+  if (ports.length > 0 && mappings.isThere)
+    draft.refuse(
+      discovery,
+      'container.portMappings and ipAddress.discovery.ports must not both be set',
+      advice,
+      withFailure,
+    )
+  if (ports.length > 0) draft.fill(mappings, ports)
+  draft.ignore(address.at('groups'), 'of an IP address')
+  draft.set(address, undefined)
+}
+
+function hostPorts(draft: Draft, mappings: LocatedValue): void {
+  draft.ignore(mappings, "in the host's network", 'use a bridge or a container network, or write "portDefinitions"')
+  const { items, path } = draft.written.at('portDefinitions')
+  draft.refuseRepeated(fieldOfEach(items, 'name'), 'Port names must be unique.', path)
+  draft.refuseRepeated(
+    fieldOfEach(items, 'port'),
+    'Ports must be unique.',
+    path,
+    'define it once; "udp,tcp" is both protocols',
+  )
+  draft.fill(draft.at('portDefinitions'), [{ port: 0, name: 'default', protocol: 'tcp' }])
+}
+
+function mappedPorts(draft: Draft, given: LocatedValue): void {
+  for (const mapping of given.items) checkNetworkNames(draft, mapping)
+  const [container, definitions] = [draft.at('container'), draft.at('portDefinitions')]
+  const mappings = given.isThere ? given.items.map(({ value }) => value) : [{ ...anyMapping(), name: 'default' }]
+  while (container.isThere && mappings.length < definitions.items.length) mappings.push(anyMapping())
+  draft.fill(container, { type: 'MESOS', volumes: [] })
+  draft.set(container.at('portMappings'), mappings)
+  if (networksOf(draft, 'container/bridge').length > 0)
+    for (const mapping of draft.at('container', 'portMappings').items) draft.fill(mapping.at('hostPort'), 0)
+  // Marathon 1.4 listed the service ports of the mappings here once more. Then nothing is lost.
+  const isCopy = definitions.items.every(
+    (each, index) => each.at('port').value === given.at(index, 'servicePort').value,
+  )
+  const where = "outside the host's network"
+  if (!isCopy)
+    for (const at of [definitions, draft.at('ports')]) draft.ignore(at, where, 'use "container.portMappings"')
+  draft.set(definitions, undefined)
+  draft.ignore(draft.at('requirePorts'), where, 'set "hostPort" in the port mappings', false)
+}
+
+function checkNetworks(draft: Draft): void {
+  const networks = draft.at('networks')
+  const containers = networksOf(draft, 'container')
+  if (networksOf(draft, 'host').some(each => each.fields.length > 1))
+    draft.refuse(networks, 'Host networks may not have names or labels', 'write only {"mode": "host"}')
+  if (fieldOfEach(networksOf(draft, 'container/bridge'), 'name').length > 0)
+    draft.refuse(networks, 'Bridge networks may not have names', 'remove "name"')
+  if (new Set(containers.map(each => each.at('name').text ?? draft.settings.defaultNetwork)).size < containers.length)
+    draft.refuse(networks, 'Duplicate networks are not allowed', 'name each network once')
+  if (networks.items.length > Math.max(1, containers.length))
+    draft.refuse(
+      networks,
+      'May specify a single host network, single bridge network, or else 1-to-n container networks',
+      'keep one of them',
+    )
+}
+
+function nameNetworks(draft: Draft): void {
+  const { defaultNetwork } = draft.settings
+  for (const network of networksOf(draft, 'container')) {
+    if (!network.at('name').isThere && defaultNetwork === undefined)
+      draft.refuse(
+        draft.at('networks'),
+        'Network name must be specified when container network is selected.',
+        'add "name"',
+      )
+    draft.fill(network.at('name'), defaultNetwork)
+  }
+}
+
+function checkNetworkNames(draft: Draft, port: LocatedValue): void {
+  const known = fieldOfEach(draft.at('networks').items, 'name').map(({ text }) => text)
+  const names = port.at('networkNames').items
+  for (const at of names)
+    if (!known.includes(at.text)) draft.refuse(at, `is not one of (${known.join(',')})`, 'use a name from "networks"')
+  if (networksOf(draft, 'container').length > 1 && port.at('hostPort').isThere && names.length !== 1)
+    draft.refuse(
+      port,
+      'networkNames must be a single item list when hostPort is specified and more than 1 container network is defined',
+      'name one network in "networkNames"',
+    )
+}
+
+export const endpointsOf = (pod: Pick<LocatedValue, 'at'>): readonly LocatedValue[] =>
+  pod.at('containers').items.flatMap(container => container.at('endpoints').items)
+
+export function podNetworks(draft: Draft): void {
+  checkNetworks(draft)
+  const endpoints = endpointsOf(draft)
+  const hasOwnAddress = networksOf(draft, 'container').length > 0
+  for (const endpoint of endpoints) {
+    const [port, protocols] = [endpoint.at('containerPort'), endpoint.at('protocol')]
+    checkNetworkNames(draft, endpoint)
+    if (port.isThere && networksOf(draft, 'host').length > 0)
+      draft.refuse(port, 'is not allowed when using host-mode networking', 'write "hostPort"')
+    if (!port.isThere && hasOwnAddress)
+      draft.refuse(port, 'is required when using container-mode networking', 'add "containerPort"')
+    draft.refuseRepeated(
+      protocols.items,
+      'Duplicate protocols within the same endpoint are not allowed',
+      protocols.path,
+    )
+    if (!hasOwnAddress) draft.fill(endpoint.at('hostPort'), 0)
+  }
+  draft.refuseRepeated(fieldOfEach(endpoints, 'name'), 'endpoint names must be unique across all containers', [])
+  for (const side of ['container', 'host'])
+    draft.refuseRepeated(
+      fieldOfEach(endpoints, `${side}Port`),
+      `${side} ports must be unique across all containers`,
+      [],
+    )
+  nameNetworks(draft)
+}

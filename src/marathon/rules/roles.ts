@@ -1,0 +1,70 @@
+// The role of an app or pod, and the roles whose resources it accepts.
+import { groupsAround } from '../ids.ts'
+import type { Draft } from './draft.ts'
+import { hasRoles, type MarathonSettings } from './settings.ts'
+import { shape } from './shape.ts'
+import { isResident } from './volumes.ts'
+
+export const roleField = shape.text({ min: 1, since: 9 })
+
+/** The first is the one that it gets if it names none. */
+export function possibleRoles(id: string, settings: MarathonSettings): readonly [string, ...string[]] {
+  const [top] = groupsAround(id)
+  if (top === undefined || !hasRoles(settings)) return [settings.role]
+  return (settings.enforceRole.get(top) ?? settings.newGroupsEnforceRole)
+    ? [top.slice(1)]
+    : [settings.role, top.slice(1)]
+}
+
+export function roleRules(draft: Draft): void {
+  const [role, id] = [draft.at('role'), draft.at('id').text ?? '']
+  const [top] = groupsAround(id)
+  const [usual, ...others] = possibleRoles(id, draft.settings)
+  // In the body of a group, it has no choice. It may always keep the role that it has.
+  const valid = new Set([usual, ...(draft.group === undefined ? others : []), draft.before.at('role').text ?? usual])
+  const setting = { dependsOn: top === undefined ? '--mesos_role' : `enforceRole of ${top}, and --mesos_role` }
+  if (role.text && !valid.has(role.text))
+    draft.refuse(
+      role,
+      `got ${role.text}, expected one of: [${[...valid].join(', ')}]`,
+      `write "${usual}", or leave it out`,
+      setting,
+    )
+  const own = role.text ?? usual
+  checkAccepted(draft, own, role.isThere ? {} : setting)
+  if (!hasRoles(draft.settings)) return
+  if (own === '*' && isResident(draft))
+    draft.refuse(role, 'Resident apps cannot have the role *', 'use the role of a top-level group')
+  draft.fill(role, usual)
+}
+
+function checkAccepted(draft: Draft, own: string, setting: { readonly dependsOn?: string }): void {
+  const kind = draft.at('containers').isThere ? 'pod' : 'app'
+  const accepted = draft.at(...(kind === 'pod' ? ['scheduling', 'placement'] : []), 'acceptedResourceRoles')
+  if (!accepted.isThere) return
+  const reportedAt = ['acceptedResourceRoles']
+  const roles = accepted.items
+  if (roles.length === 0) draft.refuse(accepted, 'must not be empty', 'remove it, or accept "*"')
+  if (isResident(draft) && roles.some(({ text }) => text !== '*'))
+    draft.refuse(accepted, `A resident ${kind} must have \`acceptedResourceRoles = ["*"]\`.`, 'remove it', {
+      reportedAt,
+    })
+  const foreign = roles.filter(({ text }) => text !== '*' && text !== own)
+  for (const at of foreign) {
+    const isName = !/^(\.{0,2}$|-)|[\s/]/.test(at.text ?? '')
+    draft.refuse(
+      at,
+      `acceptedResourceRoles can only contain ${own === '*' ? '*' : `* and ${own}`}`,
+      `accept only "*"${own === '*' ? '' : ` or "${own}"`}`,
+      {
+        message: `This ${kind} can't use resources of the role ${at.text}.`,
+        reportedAt,
+        ...(isName ? { since: 10, ...setting } : {}),
+      },
+    )
+  }
+  if (draft.settings.minor !== 9 || foreign.length === 0) return
+  // Marathon 1.9 removes what later versions refuse.
+  const kept = roles.filter(at => !foreign.includes(at)).map(({ text }) => text)
+  draft.set(accepted, kept.length > 0 ? kept : { app: ['*'], pod: undefined }[kind])
+}

@@ -1,0 +1,135 @@
+// How many instances run, and how they are replaced.
+import type { LocatedValue } from '../located-value.ts'
+import { appConstraintsField, podConstraintsField } from './constraints.ts'
+import { asDouble, atTop, type Draft } from './draft.ts'
+import { type FieldShapes, shape } from './shape.ts'
+import { isResident, volumesOf } from './volumes.ts'
+
+const { amount, count, either, int, long, object, set, text, word } = shape
+
+const killSelection = word(['YOUNGEST_FIRST', 'OLDEST_FIRST'], { default: 'YOUNGEST_FIRST' })
+const launchDelay = { default: 300, formerly: [8, 3600] } as const
+const unreachableStrategy = either(strategy =>
+  strategy.text === undefined
+    ? object({ inactiveAfterSeconds: long({ default: 0 }), expungeAfterSeconds: long({ default: 0 }) })
+    : text(),
+)
+
+export const appSchedulingFields: FieldShapes = {
+  instances: count({ default: 1 }),
+  constraints: appConstraintsField,
+  acceptedResourceRoles: set(text(), { keepsEmpty: true }),
+  backoffFactor: amount({ min: 1, default: 1.15 }),
+  backoffSeconds: count({ default: 1 }),
+  maxLaunchDelaySeconds: count(launchDelay),
+  taskKillGracePeriodSeconds: count(),
+  upgradeStrategy: object({
+    minimumHealthCapacity: amount({ max: 1, required: true }),
+    maximumOverCapacity: amount({ max: 1, required: true }),
+  }),
+  killSelection,
+  unreachableStrategy,
+}
+
+export const podSchedulingFields: FieldShapes = {
+  scaling: object({ kind: text(), instances: int({ default: 1 }) }, { default: { kind: 'fixed' } }),
+  scheduling: object(
+    {
+      backoff: object(
+        {
+          backoff: amount({ default: 1 }),
+          backoffFactor: amount({ default: 1.15 }),
+          maxLaunchDelay: amount(launchDelay),
+        },
+        { default: {} },
+      ),
+      upgrade: object({
+        minimumHealthCapacity: amount({ max: 1, default: 1 }),
+        maximumOverCapacity: amount({ max: 1, default: 1 }),
+      }),
+      placement: object({ constraints: podConstraintsField, acceptedResourceRoles: set(text()) }, { default: {} }),
+      killSelection,
+      unreachableStrategy,
+    },
+    { default: {} },
+  ),
+}
+
+const usualUpgrade = (hasVolumes: boolean) =>
+  hasVolumes
+    ? { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }
+    : { minimumHealthCapacity: 1, maximumOverCapacity: 1 }
+
+function needZero(draft: Draft, at: LocatedValue, advice: string): void {
+  if (at.number) draft.refuse(at, `got ${asDouble(at.number)}, expected 0.0`, advice, { reportedAt: at.path.slice(-2) })
+}
+
+const oneUser = "write 0: two instances can't share a volume"
+
+export function appScheduling(draft: Draft): void {
+  const external = volumesOf(draft, 'external')
+  // Marathon checks what is written beside `residency` before it drops that.
+  const stays = isResident(draft) || draft.written.at('residency').isThere
+  if (stays || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
+    needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), oneUser)
+  draft.fill(draft.at('upgradeStrategy'), usualUpgrade(isResident(draft) || external.length > 0))
+  whenUnreachable(draft, draft.at('unreachableStrategy'), stays && 'resident tasks')
+  checkLabels(draft)
+}
+
+function checkLabels(draft: Draft): void {
+  const label = (name: string) => draft.at('labels', name)
+  const instances = draft.at('instances')
+  if (label('MARATHON_SINGLE_INSTANCE_APP').text === 'true') {
+    if ((instances.number ?? 1) > 1)
+      draft.refuse(instances, 'Single instance app may only have one instance', 'write 1', atTop)
+    else
+      for (const [, at] of draft.at('upgradeStrategy').fields)
+        needZero(draft, at, 'set it to 0 in "upgradeStrategy", as MARATHON_SINGLE_INSTANCE_APP requires')
+  }
+  const version = label('DCOS_MIGRATION_API_VERSION')
+  const needed = ['DCOS_PACKAGE_FRAMEWORK_NAME', 'DCOS_MIGRATION_API_PATH']
+  if (version.text && (version.text !== 'v1' || needed.some(name => !label(name).text)))
+    draft.refuse(
+      version,
+      `${needed.join(' and ')} must be defined when using DCOS_MIGRATION_API_VERSION`,
+      'write "v1", and add both labels',
+      atTop,
+    )
+}
+
+export function podScheduling(draft: Draft): void {
+  const [scaling, upgrade] = [draft.at('scaling'), draft.at('scheduling', 'upgrade')]
+  const instances = scaling.at('instances')
+  if (scaling.at('kind').text !== 'fixed')
+    draft.refuse(scaling, 'error.expected.jsstring', 'write "kind": "fixed"', {
+      is: 'malformed',
+      message: 'scaling has no kind that Marathon knows.',
+    })
+  if ((instances.number ?? 0) < 0)
+    draft.refuse(instances, `got ${instances.number}, expected 0 or more`, 'write 0 to stop it')
+  if (isResident(draft)) needZero(draft, upgrade.at('maximumOverCapacity'), oneUser)
+  draft.fill(upgrade, usualUpgrade(isResident(draft)))
+  whenUnreachable(
+    draft,
+    draft.at('scheduling', 'unreachableStrategy'),
+    isResident(draft) && 'pods with persistent volumes',
+  )
+}
+
+function whenUnreachable(draft: Draft, strategy: LocatedValue, disabledFor: string | false): void {
+  const [inactive, expunge] = [strategy.at('inactiveAfterSeconds'), strategy.at('expungeAfterSeconds').number ?? 0]
+  if (strategy.text !== undefined) {
+    if (strategy.text.toLowerCase() !== 'disabled')
+      draft.warn(strategy, 'Marathon reads any text here as "disabled".', 'write "disabled", or an object with times')
+    draft.set(strategy, 'disabled')
+  } else if (strategy.isThere && disabledFor)
+    draft.refuse(strategy, `unreachableStrategy must be disabled for ${disabledFor}`, 'write "disabled"', atTop)
+  else if ((inactive.number ?? 0) > expunge && !draft.at('containers').isThere)
+    draft.refuse(
+      inactive,
+      `inactiveAfterSeconds (${inactive.number}) must be less or equal to expungeAfterSeconds, which is ${expunge}`,
+      `set "expungeAfterSeconds" to ${inactive.number} or more`,
+    )
+  draft.fill(strategy, isResident(draft) ? 'disabled' : { inactiveAfterSeconds: 0, expungeAfterSeconds: 0 })
+}

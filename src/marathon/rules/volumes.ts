@@ -1,0 +1,281 @@
+// Volumes.
+import { isDeepStrictEqual } from 'node:util'
+import type { LocatedValue } from '../located-value.ts'
+import { isJavaPattern } from './constraints.ts'
+import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
+import { endpointsOf } from './networks.ts'
+import { checkSecret } from './secrets.ts'
+import { shape } from './shape.ts'
+
+const { either, flag, labels, list, long, name, object, path, requiredText, set, text, word } = shape
+const required = { required: true } as const
+
+const persistent = object(
+  {
+    size: long(required),
+    type: word(['root', 'path', 'mount']),
+    maxSize: long(),
+    profileName: text(),
+    constraints: set(list(text()), { default: [] }),
+  },
+  { strict: true },
+)
+
+const dvdi = object({
+  name: text(),
+  provider: text(),
+  size: long(),
+  options: labels(),
+  shared: flag({ default: false }),
+})
+
+const csi = object({
+  name: text(required),
+  provider: text(),
+  options: object(
+    {
+      pluginName: requiredText(),
+      capability: object(
+        { accessMode: text(required), accessType: text(required), fsType: text(), mountFlags: list(text()) },
+        required,
+      ),
+      nodeStageSecret: labels(),
+      nodePublishSecret: labels(),
+      volumeContext: labels(),
+    },
+    required,
+  ),
+})
+
+export const appVolumesField = list(
+  either(volume => {
+    const mounted = { containerPath: requiredText(), mode: word(['RW', 'RO'], required) }
+    if (volume.at('persistent').isThere) return object({ ...mounted, persistent })
+    if (volume.at('external').isThere)
+      return object({ ...mounted, external: volume.at('external', 'provider').text === 'csi' ? csi : dvdi })
+    if (volume.at('secret').isThere) return object({ containerPath: requiredText(), secret: requiredText() })
+    return object({ ...mounted, hostPath: requiredText() })
+  }),
+  { default: [] },
+)
+
+export const residencyField = object({
+  relaunchEscalationTimeoutSeconds: long(),
+  taskLostBehavior: word(['WAIT_FOREVER', 'RELAUNCH_AFTER_TIMEOUT']),
+})
+
+export const podVolumesField = list(
+  either(volume => {
+    if (volume.at('persistent').isThere) return object({ name: requiredText(), persistent })
+    if (volume.at('secret').isThere) return object({ name: requiredText(), secret: requiredText() })
+    return object({ name: name(required), host: text() })
+  }),
+)
+
+export const volumeMountsField = list(
+  object({ name: name(required), mountPath: path(required), readOnly: flag({ default: false }) }),
+)
+
+/** Of an app or a pod. */
+export const volumesOf = (top: Pick<LocatedValue, 'at'>, type: 'persistent' | 'external'): readonly LocatedValue[] =>
+  [...top.at('container', 'volumes').items, ...top.at('volumes').items].filter(volume => volume.at(type).isThere)
+
+export const isResident = (top: Pick<LocatedValue, 'at'>): boolean => volumesOf(top, 'persistent').length > 0
+
+const unknownSecret = 'volume.secret must refer to an existing secret'
+
+export function appVolumes(draft: Draft): void {
+  const volumes = draft.at('container', 'volumes')
+  for (const volume of volumes.items) checkSecret(draft, volume, unknownSecret)
+  for (const volume of volumesOf(draft, 'persistent')) {
+    const path = volume.at('containerPath')
+    if (path.text?.includes('/'))
+      draft.refuse(
+        path,
+        'value must not contain "/"',
+        'write a name such as "data", and mount that as "hostPath" of a second volume',
+      )
+    checkMount(draft, volume, true)
+    persistentVolume(draft, volume.at('persistent'))
+  }
+  for (const volume of volumesOf(draft, 'external')) {
+    const provider = volume.at('external', 'provider')
+    draft.needFeature(volume, 'external_volumes')
+    if (provider.text === 'dvdi') dvdiVolume(draft, volume)
+    else if (provider.text === 'csi' && draft.settings.minor >= 11) csiVolume(draft, volume)
+    else
+      draft.refuse(
+        provider,
+        provider.isThere ? 'is unknown provider' : 'not defined',
+        'write "dvdi", or since Marathon 1.11 "csi"',
+      )
+  }
+  draft.refuseRepeated(fieldOfEach(volumes.items, 'external', 'name'), 'Volume names must be unique', volumes.path)
+  const residency = draft.at('residency')
+  if (isResident(draft))
+    draft.set(residency, { relaunchEscalationTimeoutSeconds: 3600, taskLostBehavior: 'WAIT_FOREVER' })
+  else draft.ignore(residency, 'without a persistent volume')
+}
+
+function checkMount(draft: Draft, volume: LocatedValue, mustWrite: boolean): void {
+  const [path, mode] = [volume.at('containerPath'), volume.at('mode')]
+  if (path.text === '.' || path.text === '..') draft.refuse(path, 'is one of (.,..)', 'write a name such as "data"')
+  if (mustWrite && mode.text === 'RO') draft.refuse(mode, 'does not equal RW', 'write "RW"')
+}
+
+const fillType = (draft: Draft, info: LocatedValue): void =>
+  draft.fill(info.at('type'), info.at('profileName').isThere ? 'mount' : 'root')
+
+function persistentVolume(draft: Draft, info: LocatedValue): void {
+  const [size, most, constraints] = [info.at('size'), info.at('maxSize'), info.at('constraints')]
+  const type = info.at('type').text ?? 'root'
+  if (size.number === 0) draft.refuse(size, 'got 0, expected more than 0', 'write its size in MB')
+  if (type === 'root' && constraints.items.length > 0)
+    draft.refuse(info, 'Constraints on root volumes are not supported', 'set "type" to "path" or "mount"')
+  if (most.isThere && type !== 'mount')
+    draft.refuse(info, 'Only mount volumes can have maxSize', 'set "type" to "mount"')
+  if ((most.number ?? Infinity) <= (size.number ?? 0))
+    draft.refuse(info, 'Max size must be larger than size', 'raise "maxSize"')
+  for (const at of constraints.items) {
+    const [field, operator, value] = at.items.map(({ text }) => text)
+    const refuse = (reason: string) =>
+      draft.refuse(at, reason, 'write ["path", "LIKE" or "UNLIKE", a regular expression]', {
+        reportedAt: constraints.path,
+      })
+    if (field !== 'path' || value === undefined) refuse('Unsupported constraint')
+    else if (operator !== 'LIKE' && operator !== 'UNLIKE') refuse(`unknown constraint operator ${operator}`)
+    else if (!isJavaPattern(value)) refuse('Invalid regular expression')
+  }
+  fillType(draft, info)
+}
+
+const label = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/
+const optionName = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?\/[A-Za-z0-9]([-\w.:]*[A-Za-z0-9])?$/
+const rexrayOptions = new Map([
+  ['dvdi/volumetype', label],
+  ['dvdi/newfstype', label],
+  ['dvdi/iops', /^0*[1-9]\d*$/],
+  ['dvdi/overwritefs', /^true$/i],
+])
+
+function dvdiVolume(draft: Draft, volume: LocatedValue): void {
+  const [name, size, options] = [
+    volume.at('external', 'name'),
+    volume.at('external', 'size'),
+    volume.at('external', 'options'),
+  ]
+  const driver = options.at('dvdi/driver')
+  const isDocker = draft.at('container', 'type').text === 'DOCKER'
+  checkMount(draft, volume, !isDocker)
+  if (!name.text) draft.refuse(name, 'must not be empty', 'name the volume')
+  if (!label.test(driver.text ?? ''))
+    draft.refuse(
+      driver,
+      driver.isThere ? 'is no name of a driver' : 'not defined',
+      'for example "options": {"dvdi/driver": "rexray"}',
+      { reportedAt: [...volume.path, 'external', 'options("dvdi/driver")'] },
+    )
+  for (const [key, at] of options.fields) {
+    const pattern = driver.text === 'rexray' ? rexrayOptions.get(key) : undefined
+    if (!optionName.test(key)) draft.refuse(at, 'is no name of an option', 'begin it with "dvdi/"')
+    else if (isDocker && key !== 'dvdi/driver')
+      draft.refuse(at, 'must only contain dvdi/driver', 'remove it, or use "type": "MESOS"')
+    else if (pattern?.test(at.text ?? '') === false)
+      draft.refuse(at, `must match ${pattern.source}`, 'correct or remove it')
+  }
+  if (isDocker && size.isThere) draft.refuse(size, 'must be undefined for Docker containers', 'remove it')
+  if ((draft.at('instances').number ?? 1) > 1)
+    draft.refuse(
+      draft.at('instances'),
+      'Number of instances is limited to 1 when declaring DVDI volumes',
+      'write 1',
+      atTop,
+    )
+}
+
+const accessModes = [
+  'SINGLE_NODE_WRITER',
+  'SINGLE_NODE_READER_ONLY',
+  'MULTI_NODE_READER_ONLY',
+  'MULTI_NODE_SINGLE_WRITER',
+  'MULTI_NODE_MULTI_WRITER',
+]
+
+function csiVolume(draft: Draft, volume: LocatedValue): void {
+  const capability = volume.at('external', 'options', 'capability')
+  const [access, type, instances] = [capability.at('accessMode'), capability.at('accessType'), draft.at('instances')]
+  const { text: mode = '' } = access
+  const writes = volume.at('mode').text === 'RW'
+  if (!accessModes.includes(mode))
+    draft.refuse(access, 'CSI options.access.mode is invalid.', `use one of ${accessModes.join(', ')}`, withFailure)
+  else if (type.text !== 'block' && type.text !== 'mount')
+    draft.refuse(type, 'is invalid', 'write "block" or "mount"', withFailure)
+  else if (type.text === 'mount' && !capability.at('fsType').isThere)
+    draft.refuse(
+      capability,
+      'fsType must be specified with mount access type CSI volumes.',
+      'add "fsType"',
+      withFailure,
+    )
+  else if (writes && mode.endsWith('READER_ONLY'))
+    draft.refuse(volume, 'CSI volume must be mounted readonly with a read-only access mode', 'write "mode": "RO"')
+  else if ((instances.number ?? 1) > 1 && (mode.startsWith('SINGLE') || (writes && mode.endsWith('SINGLE_WRITER'))))
+    draft.refuse(
+      instances,
+      `got ${instances.number}, expected 1 or less`,
+      `write 1, or use another access mode than ${mode}`,
+    )
+}
+
+export function podVolumes(draft: Draft): void {
+  const { items: volumes, path } = draft.at('volumes')
+  const names = fieldOfEach(volumes, 'name')
+  const mounts = draft.at('containers').items.flatMap(each => fieldOfEach(each.at('volumeMounts').items, 'name'))
+  draft.refuseRepeated(names, 'volume names must be unique', path)
+  for (const mount of mounts)
+    if (!names.some(({ text }) => text === mount.text))
+      draft.refuse(mount, 'Referenced Volume in VolumeMount should exist', 'add it to "volumes"')
+  for (const volume of volumes) {
+    if (!mounts.some(({ text }) => text === volume.at('name').text))
+      draft.refuse(
+        volume,
+        'volume must be referenced by at least one container',
+        'add it to "volumeMounts", or remove it',
+      )
+    checkSecret(draft, volume, unknownSecret)
+    fillType(draft, volume.at('persistent'))
+  }
+}
+
+/** What is reserved together with a persistent volume, by the field that asks for it. */
+function reservations(top: Pick<LocatedValue, 'at'>): Readonly<Record<string, unknown>> {
+  const isPod = top.at('containers').isThere
+  const parts = isPod ? fieldOfEach(top.at('containers').items, 'resources') : [top]
+  const sum = (name: string) => parts.reduce((total, part) => total + (part.at(name).number ?? 0), 0)
+  const ports = fieldOfEach([...endpointsOf(top), ...top.at('container', 'portMappings').items], 'hostPort')
+  return {
+    ...Object.fromEntries(['cpus', 'mem', 'disk', 'gpus'].map(name => [name, sum(name)])),
+    requirePorts: top.at('requirePorts').value,
+    hostPort: new Set(ports.map(({ value }) => value)),
+  }
+}
+
+export function keepReservations(draft: Draft): void {
+  const { before } = draft
+  if (!before.isThere || (!isResident(before) && !isResident(draft))) return
+  const advice = 'keep it as it runs, or deploy it under a new id'
+  const volumes = (top: Pick<LocatedValue, 'at'>) => new Set(volumesOf(top, 'persistent').map(({ value }) => value))
+  if (!isDeepStrictEqual(volumes(before), volumes(draft)))
+    draft.refuse(volumesOf(draft, 'persistent')[0] ?? draft.at(), 'Persistent volumes can not be changed!', advice, {
+      reportedAt: ['app', 0],
+    })
+  const reserved = reservations(before)
+  for (const [name, value] of Object.entries(reservations(draft)))
+    if (!isDeepStrictEqual(value, reserved[name]))
+      draft.refuse(
+        draft.at(name),
+        'Services with persistent volumes configured may not change resource requirements.',
+        advice,
+        { reportedAt: ['app', 0, name] },
+      )
+}

@@ -1,0 +1,73 @@
+// What a request for a group makes of the simulated Marathon's apps and groups (GroupConversion.scala).
+import { absolute, groupOf, groupsAround, isTopLevel, isWithin } from '../../../src/marathon/ids.ts'
+import { objectionsToGroup } from '../../../src/marathon/rules/group.ts'
+import type { Objection } from '../../../src/marathon/rules/objection.ts'
+import { type MarathonSettings, withGroups } from '../../../src/marathon/rules/settings.ts'
+import { isObject, type Json, listAt, textAt } from './json.ts'
+import { type App, accepted, notValid, refuseFor } from './marathon-app.ts'
+import type { Tree } from './marathon-store.ts'
+
+export const without = ({ apps, groups }: Tree, gone: string): Tree => ({
+  apps: apps.filter(({ id }) => !isWithin(id, gone)),
+  groups: groups.filter(({ id }) => !isWithin(id, gone)),
+})
+
+/** It takes the place of an empty group. */
+export const withApp = ({ apps, groups }: Tree, app: App): Tree => ({
+  apps: [...apps.filter(({ id, kind }) => id !== app.id || kind !== app.kind), app],
+  groups: groups.filter(({ id }) => !isWithin(id, app.id)),
+})
+
+export function withMissingGroups({ apps, groups }: Tree, enforceRole: boolean): Tree {
+  const missing = new Set([...apps, ...groups].flatMap(({ id }) => groupsAround(id)))
+  for (const { id } of groups) missing.delete(id)
+  return {
+    apps,
+    groups: [
+      ...groups,
+      ...[...missing].map(id => ({ id, dependencies: [], enforceRole: enforceRole && isTopLevel(id) })),
+    ],
+  }
+}
+
+/** Lists that are left out stay; those that are given replace what is on their level. Pods stay. @throws Refused */
+export function withGroupBody(
+  tree: Tree,
+  body: Json,
+  flags: MarathonSettings,
+  parent?: string,
+  path: Objection['path'] = [],
+): Tree {
+  refuseFor(objectionsToGroup(body, { settings: flags, group: parent }), path)
+  const id = absolute(textAt(body, 'id'), parent)
+  const given = isObject(body) ? body : {}
+  const before = tree.groups.find(group => group.id === id)
+  const enforceRole = isTopLevel(id) && (given.enforceRole ?? flags.newGroupsEnforceRole) === true
+  if (before && given.apps && enforceRole !== before.enforceRole)
+    throw notValid(
+      '/enforceRole',
+      'enforceRole cannot be modified in a request that adds, removes or modifies services; please make these changes in separate requests.',
+    )
+  const dependencies = given.dependencies
+    ? listAt(body, 'dependencies').map(other => absolute(String(other), id))
+    : (before?.dependencies ?? [])
+  let result: Tree = {
+    apps: tree.apps.filter(app => !(given.apps && app.kind === 'app' && groupOf(app.id) === id)),
+    groups:
+      id === '/' ? tree.groups : [...tree.groups.filter(group => group !== before), { id, enforceRole, dependencies }],
+  }
+  const named = listAt(body, 'groups').map(child => absolute(textAt(child, 'id'), id))
+  for (const group of given.groups ? tree.groups : [])
+    if (groupOf(group.id) === id && !named.includes(group.id)) result = without(result, group.id)
+  const settings = withGroups(flags, result.groups)
+  for (const [index, app] of listAt(body, 'apps').entries()) {
+    const running = tree.apps.find(each => each.id === absolute(textAt(app, 'id'), id))
+    result = withApp(
+      result,
+      accepted('app', app, { settings, group: id, before: running?.definition }, [...path, 'apps', index]),
+    )
+  }
+  for (const [index, child] of listAt(body, 'groups').entries())
+    result = withGroupBody(result, child, flags, id, [...path, 'groups', index])
+  return result
+}
