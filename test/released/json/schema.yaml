@@ -128,6 +128,14 @@
   .source.store: string
   .was: null | string
   .within: number
+<action put-group>:
+  .: object
+  .dependencies: array
+  .dependencies[]: string
+  .do: '"put-group"'
+  .enforceRole: boolean
+  .id: string
+  .within: number
 <action put-job>:
   .: object
   .do: '"put-job"'
@@ -162,6 +170,11 @@
   .rules.keep.yearly: number
   .rules.zone: string
   .store: string
+<action remove-group>:
+  .: object
+  .do: '"remove-group"'
+  .id: string
+  .within: number
 <action remove-job>:
   .: object
   .do: '"remove-job"'
@@ -887,11 +900,11 @@
     <action activate-agent> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> |
     <action destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action free-disk> | <action
     lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action mark-agent-gone> | <action
-    put-app> | <action put-job> | <action remove-app> | <action remove-backup> | <action remove-job> | <action
-    remove-leftover> | <action remove-named-backup> | <action restart-node> | <action restore-subtree> | <action
-    return-to-version> | <action scale-app> | <action sign-backup> | <action start-after-swap> | <action start-again> |
-    <action start-beside> | <action stop-for-swap> | <action swap-data> | <action take-backup> | <action unreserve> |
-    <action upgrade-node> | object
+    put-app> | <action put-group> | <action put-job> | <action remove-app> | <action remove-backup> | <action
+    remove-group> | <action remove-job> | <action remove-leftover> | <action remove-named-backup> | <action
+    restart-node> | <action restore-subtree> | <action return-to-version> | <action scale-app> | <action sign-backup> |
+    <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
+    swap-data> | <action take-backup> | <action unreserve> | <action upgrade-node> | object
   .action.do: string
   .id: string
   .kind: '"step"'
@@ -1416,9 +1429,20 @@ backup verify:
 check:
   .: object
   .category: '"agents" | "apps" | "backups" | "masters" | "mesos" | "nodes" | "security" | "zookeeper"'
+  .causes: array
+  .causes[]: object
+  .causes[].explains: array
+  .causes[].explains[]: '"agents" | "apps" | string'
+  .causes[].id: string
+  .causes[].next: array
+  .causes[].next[]: string
+  .causes[].nodes: array
+  .causes[].nodes[]: string
+  .causes[].says: string
   .checks: array
   .checks[]: object
   .checks[].category: '"agents" | "apps" | "backups" | "masters" | "mesos" | "nodes" | "security" | "zookeeper"'
+  .checks[].cause: string
   .checks[].deleted: array
   .checks[].deleted[]: string
   .checks[].healthy: boolean
@@ -1444,11 +1468,19 @@ check:
   .looks: object
   .looks.apart: number
   .looks.times: number
+  .obstacles: array
+  .obstacles[]: object
+  .obstacles[].id: string
+  .obstacles[].remedy: null | string
+  .obstacles[].says: string
   .overTime: boolean
+  .ready: boolean
   .remedy: string
   .severity: '"error" | "note" | "warning"'
   .source: string
   .title: string
+  .toAccept: array
+  .toAccept[]: string
   .well: boolean
   .why: string
 completion:
@@ -1752,6 +1784,12 @@ node restart:
   .run: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+node trust:
+  .: object
+  .node: string
+  .saved: null | object
+  .saved.file: string
+  .saved.fingerprint: string
 restore:
   .: <plan> | object
   .run: string
@@ -1890,6 +1928,9 @@ status:
   .: object
   .agents: object
   .agents.isDown: boolean
+  .agents.isPending: boolean
+  .agents.isSilent: boolean
+  .agents.lacksQuorum: boolean
   .agents.last: object
   .agents.last.at: string
   .agents.last.value: object
@@ -1902,6 +1943,11 @@ status:
   .agents.last.value.inactive[]: string
   .agents.last.value.mesos: object
   .agents.last.value.mesos.*: number
+  .agents.last.value.refusals: array
+  .agents.last.value.refusals[]: object
+  .agents.last.value.refusals[].node: string
+  .agents.last.value.refusals[].remedy: string
+  .agents.last.value.refusals[].why: string
   .agents.last.value.refused: array
   .agents.last.value.refused[]: string
   .agents.last.value.unreachable: array
@@ -1918,6 +1964,8 @@ status:
   .agents.last.value.used.cpus: number
   .agents.last.value.used.disk: number
   .agents.last.value.used.memory: number
+  .agents.noLogin: array
+  .agents.noLogin[]: string
   .agents.trouble: string
   .agents.value: object
   .agents.value.active: number
@@ -1929,6 +1977,11 @@ status:
   .agents.value.inactive[]: string
   .agents.value.mesos: object
   .agents.value.mesos.*: number
+  .agents.value.refusals: array
+  .agents.value.refusals[]: object
+  .agents.value.refusals[].node: string
+  .agents.value.refusals[].remedy: string
+  .agents.value.refusals[].why: string
   .agents.value.refused: array
   .agents.value.refused[]: string
   .agents.value.unreachable: array
@@ -1947,6 +2000,9 @@ status:
   .agents.value.used.memory: number
   .apps: object
   .apps.isDown: boolean
+  .apps.isPending: boolean
+  .apps.isSilent: boolean
+  .apps.lacksQuorum: boolean
   .apps.last: object
   .apps.last.at: string
   .apps.last.value: object
@@ -1958,6 +2014,8 @@ status:
   .apps.last.value.pods: number
   .apps.last.value.unhealthy: array
   .apps.last.value.unhealthy[]: string
+  .apps.noLogin: array
+  .apps.noLogin[]: string
   .apps.trouble: string
   .apps.value: object
   .apps.value.all: number
@@ -1972,6 +2030,9 @@ status:
   .apps.value.unhealthy[]: string
   .backup: object
   .backup.isDown: boolean
+  .backup.isPending: boolean
+  .backup.isSilent: boolean
+  .backup.lacksQuorum: boolean
   .backup.last: object
   .backup.last.at: string
   .backup.last.value: object
@@ -1989,6 +2050,8 @@ status:
   .backup.last.value.passedOver[]: object
   .backup.last.value.passedOver[].backup: string
   .backup.last.value.passedOver[].why: string
+  .backup.noLogin: array
+  .backup.noLogin[]: string
   .backup.trouble: string
   .backup.value: object
   .backup.value.apps: null | object
@@ -2008,8 +2071,21 @@ status:
   .backup.value.passedOver[]: object
   .backup.value.passedOver[].backup: string
   .backup.value.passedOver[].why: string
+  .causes: array
+  .causes[]: object
+  .causes[].explains: array
+  .causes[].explains[]: '"agents" | "apps" | string'
+  .causes[].id: string
+  .causes[].next: array
+  .causes[].next[]: string
+  .causes[].nodes: array
+  .causes[].nodes[]: string
+  .causes[].says: string
   .checks: object
   .checks.isDown: boolean
+  .checks.isPending: boolean
+  .checks.isSilent: boolean
+  .checks.lacksQuorum: boolean
   .checks.last: object
   .checks.last.at: string
   .checks.last.value: object
@@ -2020,6 +2096,8 @@ status:
   .checks.last.value.failed[].id: string
   .checks.last.value.failed[].saw: string
   .checks.last.value.failed[].unknown: boolean
+  .checks.noLogin: array
+  .checks.noLogin[]: string
   .checks.trouble: string
   .checks.value: object
   .checks.value.all: number
@@ -2031,9 +2109,14 @@ status:
   .checks.value.failed[].unknown: boolean
   .claim: object
   .claim.isDown: boolean
+  .claim.isPending: boolean
+  .claim.isSilent: boolean
+  .claim.lacksQuorum: boolean
   .claim.last: object
   .claim.last.at: string
   .claim.last.value: null | string
+  .claim.noLogin: array
+  .claim.noLogin[]: string
   .claim.trouble: string
   .claim.value: null | string
   .cluster: object
@@ -2041,9 +2124,14 @@ status:
   .cluster.name: string
   .lock: object
   .lock.isDown: boolean
+  .lock.isPending: boolean
+  .lock.isSilent: boolean
+  .lock.lacksQuorum: boolean
   .lock.last: object
   .lock.last.at: string
   .lock.last.value: null | string
+  .lock.noLogin: array
+  .lock.noLogin[]: string
   .lock.trouble: string
   .lock.value: null | string
   .lostLogs: array
@@ -2055,44 +2143,69 @@ status:
   .masters[].leads[]: '"marathon" | "mesos" | "zookeeper"'
   .masters[].marathon: object
   .masters[].marathon.isDown: boolean
+  .masters[].marathon.isPending: boolean
+  .masters[].marathon.isSilent: boolean
+  .masters[].marathon.lacksQuorum: boolean
   .masters[].marathon.last: object
   .masters[].marathon.last.at: string
   .masters[].marathon.last.value: string
+  .masters[].marathon.noLogin: array
+  .masters[].marathon.noLogin[]: string
   .masters[].marathon.trouble: string
   .masters[].marathon.value: string
   .masters[].mesos: object
   .masters[].mesos.isDown: boolean
+  .masters[].mesos.isPending: boolean
+  .masters[].mesos.isSilent: boolean
+  .masters[].mesos.lacksQuorum: boolean
   .masters[].mesos.last: object
   .masters[].mesos.last.at: string
   .masters[].mesos.last.value: string
+  .masters[].mesos.noLogin: array
+  .masters[].mesos.noLogin[]: string
   .masters[].mesos.trouble: string
   .masters[].mesos.value: string
   .masters[].mesos.was: string
   .masters[].name: string
   .masters[].version: object
   .masters[].version.isDown: boolean
+  .masters[].version.isPending: boolean
+  .masters[].version.isSilent: boolean
+  .masters[].version.lacksQuorum: boolean
   .masters[].version.last: object
   .masters[].version.last.at: string
   .masters[].version.last.value: string
+  .masters[].version.noLogin: array
+  .masters[].version.noLogin[]: string
   .masters[].version.trouble: string
   .masters[].version.value: string
   .masters[].zookeeper: object
   .masters[].zookeeper.isDown: boolean
+  .masters[].zookeeper.isPending: boolean
+  .masters[].zookeeper.isSilent: boolean
+  .masters[].zookeeper.lacksQuorum: boolean
   .masters[].zookeeper.last: object
   .masters[].zookeeper.last.at: string
   .masters[].zookeeper.last.value: string
+  .masters[].zookeeper.noLogin: array
+  .masters[].zookeeper.noLogin[]: string
   .masters[].zookeeper.trouble: string
   .masters[].zookeeper.value: string
   .next: array
   .next[]: string
   .nightly: object
   .nightly.isDown: boolean
+  .nightly.isPending: boolean
+  .nightly.isSilent: boolean
+  .nightly.lacksQuorum: boolean
   .nightly.last: object
   .nightly.last.at: string
   .nightly.last.value: null | object
   .nightly.last.value.cron: string
   .nightly.last.value.problems: array
   .nightly.last.value.problems[]: string
+  .nightly.noLogin: array
+  .nightly.noLogin[]: string
   .nightly.trouble: string
   .nightly.value: null | object
   .nightly.value.cron: string
