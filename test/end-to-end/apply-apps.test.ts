@@ -1,11 +1,14 @@
 // @module-tag soak
 // Files as people write them, deployed on real hosts. Each test goes on where the one before it left the cluster.
+
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { parsePlan } from '../../src/plan/dcos-plan.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { unless } from '../needs.ts'
+import { putApp } from './lab-apps.ts'
 import { onNode } from './lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from './operator.ts'
 
@@ -56,5 +59,19 @@ describe('apps from files', unless(labUnavailable({ s3: false })), () => {
     await dcosctl('restore', 'latest', '--only', 'marathon', '--confirm', 'lab')
 
     expect(await dcosctl('apps', 'diff', 'latest')).toContain('are the same')
+  })
+
+  test('a saved plan without steps for groups, as releases made them, still runs and leaves groups alone', async () => {
+    const file = join(folder, 'plan.json')
+    const mirror = ['restore', 'latest', '--only', 'marathon', '--how', 'mirror', '--plan']
+    await putApp(lab, '/other/new', { cmd: 'sleep 9', cpus: 0.1 })
+    await dcosctl(...mirror, '--out', file)
+    const plan = parsePlan(JSON.parse(readFileSync(file, 'utf8')))
+    writeFileSync(file, JSON.stringify({ ...plan, stages: plan.stages.filter(({ id }) => id !== 'empty-groups') }))
+
+    await dcosctl('restore', file, '--confirm', 'lab')
+
+    expect(await dcosctl('apps', 'diff', 'latest')).toContain('are the same')
+    expect(await dcosctl(...mirror)).toContain('Delete the empty group /other')
   })
 })

@@ -11,7 +11,7 @@ export const atTop = { reportedAt: [] } as const
 /** No validation catches it, and Marathon answers 500. */
 export const withFailure = { is: 'fails' } as const
 
-export interface Circumstances {
+export interface RuleContext {
   readonly settings: MarathonSettings
   /** The group in whose body it stands. */
   readonly group?: string | undefined
@@ -27,7 +27,7 @@ export class Draft {
   readonly settings: MarathonSettings
   readonly group: string | undefined
 
-  constructor(shapes: FieldShapes, written: unknown, { settings, group, before }: Circumstances) {
+  constructor(shapes: FieldShapes, written: unknown, { settings, group, before }: RuleContext) {
     const reader = new ShapeReader(settings.minor)
     this.written = new LocatedValue(written)
     this.fields = reader.readFields(shapes, this.written)

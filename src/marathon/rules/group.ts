@@ -1,6 +1,6 @@
 // The body of a group, without the apps and groups in it.
 import { absolute, groupOf, isTopLevel } from '../ids.ts'
-import { atTop, type Circumstances, Draft, withFailure } from './draft.ts'
+import { atTop, Draft, type RuleContext, withFailure } from './draft.ts'
 import { checkEnding, idPattern } from './names.ts'
 import type { Objection } from './objection.ts'
 import { shape } from './shape.ts'
@@ -18,7 +18,7 @@ const fields = {
   version: date(),
 }
 
-export function objectionsToGroup(body: unknown, around: Circumstances): readonly Objection[] {
+export function objectionsToGroup(body: unknown, around: RuleContext): readonly Objection[] {
   const draft = new Draft(fields, body, around)
   const { written, group } = draft
   const name = written.at('id')

@@ -3,7 +3,7 @@ import { isObject, type Json } from '../../base/same-json.ts'
 import { appCheckFields, appChecks, checksWithoutPort, podChecks } from './checks.ts'
 import { appConstraints, podConstraints } from './constraints.ts'
 import { appContainer, appContainerFields, podContainerFields, podContainers } from './containers.ts'
-import { type Circumstances, canonicalText, Draft } from './draft.ts'
+import { canonicalText, Draft, type RuleContext } from './draft.ts'
 import { appDependencies, idField, podId, resolveId } from './names.ts'
 import { appNetworkFields, appNetworks, networksField, podNetworks } from './networks.ts'
 import type { Objection } from './objection.ts'
@@ -75,7 +75,7 @@ export interface Interpreted {
 export function interpret(
   kind: Kind,
   written: unknown,
-  around: Circumstances & { readonly lasting?: true },
+  around: RuleContext & { readonly lasting?: true },
 ): Interpreted {
   const draft = new Draft(shapesOf[kind], written, around)
   for (const rule of [...rules[kind], environmentAndSecrets, roleRules]) rule(draft)
