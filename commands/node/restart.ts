@@ -24,7 +24,13 @@ ${runExits}`
     ...runFlags,
     masters: Flags.boolean({ description: 'all masters' }),
     agents: Flags.boolean({ description: 'all agents that Mesos lists' }),
-    reason: Flags.string({ description: 'why; recorded in the plan and the journal (required, except with --plan)' }),
+    service: Flags.option({
+      options: ['zookeeper', 'mesos', 'marathon', 'agent'] as const,
+      description: 'only this service on one node, and only if it does not answer',
+    })(),
+    reason: Flags.string({
+      description: 'why; recorded in the plan and the journal (required, except with --plan or --service)',
+    }),
     ...planFlag,
     accept: Flags.string({
       description: 'accept that the cluster is down while its only master restarts',

@@ -32,6 +32,3 @@ export const whyNoMarathon = `see why Marathon does not start:  ${logsOf('marath
 /** What to type on the control host. Words from outside must be quoted in `command`. */
 export const asRootOn = (nodes: readonly string[], command: string): string =>
   `dcosctl node exec ${nodes.join(' ')} --sudo -- ${command}`
-
-export const restartCommand = (node: string, unit: Unit): string =>
-  asRootOn([node], `systemctl restart --no-block ${units[unit]}`)

@@ -5,6 +5,7 @@ import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { finishAdvice } from '../dcos/interrupted-swap.ts'
 import { units } from '../dcos/units.ts'
+import type { OneService } from '../plan/actions.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, NodeName } from '../plan/types.ts'
 import { withEstimates } from '../survey/estimates.ts'
@@ -15,9 +16,11 @@ import { refusedAgents } from '../survey/refused-agents.ts'
 import { surveyMarathon } from '../survey/survey.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { type ChosenNodes, chooseNodes } from './choose-nodes.ts'
+import { planRestartService } from './plan-restart-service.ts'
 
 export interface RestartFlags extends ChosenNodes {
   readonly reason: string | undefined
+  readonly service?: OneService | undefined
   readonly plan?: boolean
   readonly accept?: readonly string[] | undefined
 }
@@ -26,6 +29,7 @@ const outage = 'single-master-outage'
 
 /** @throws DcosctlError USAGE or REFUSED */
 export async function planRestart(world: World, flags: RestartFlags, by: string): Promise<DcosPlan> {
+  if (flags.service) return planRestartService(world, flags, flags.service, flags.reason)
   const reason = flags.reason ?? (flags.plan ? 'not given yet' : undefined)
   if (reason === undefined) throw wrongUsage('A restart needs a reason, for the journal.', "say why:  --reason '…'")
   const chosen = new Set(await chooseNodes(world, flags))

@@ -1,6 +1,8 @@
 // Restarts the DC/OS services of one node, as a step that outlives the connection.
 
 import { Failed } from '../base/errors.ts'
+import { units } from '../dcos/units.ts'
+import type { OneService } from '../plan/actions.ts'
 import type { Does } from '../world/does.ts'
 import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../world/node-script.ts'
 
@@ -13,13 +15,28 @@ export const restartNode: Does<'restart-node'> = {
   },
 
   /** A restart that was cut off is a failed try: the next one starts everything, whatever the first one has stopped. */
-  async perform({ node }, world, context) {
+  async perform({ node, service }, world, context) {
     const says = 'restart script'
-    const ended = await scriptEnd(world, { node, script: restartScript, says }, context)
-    if (ended.state === 'ended' && ended.exit === 0) return `the DC/OS services of ${node} were restarted`
+    const ended = await scriptEnd(world, { node, script: service ? restartOne(service) : restartScript, says }, context)
+    if (ended.state === 'ended' && ended.exit === 0)
+      return service ? 'systemd has restarted it' : `the DC/OS services of ${node} were restarted`
     throw new Failed(`${sayEnd(says, ended)}.${lastLines(ended)}`)
   },
 }
+
+const unitsOf: Readonly<Record<OneService, string>> = {
+  zookeeper: units.zookeeper,
+  mesos: units.mesosMaster,
+  marathon: units.marathon,
+  agent: `${units.agent} ${units.publicAgent}`,
+}
+
+/** A restore may keep a stopped one stopped. The first start may fail, as below. */
+const restartOne = (service: OneService): string => `for unit in ${unitsOf[service]}; do
+  case $(systemctl show -p ActiveState $unit) in *=active | *=activating) systemctl restart $unit; exit 0 ;; esac
+done
+echo 'it is stopped, and does not hang'
+exit 1`
 
 /**
  * dcos/dcos: `dcos.target.wants` links what a node runs. Permanent services have `Restart=always`; what timers start has not.

@@ -22,6 +22,8 @@ const lines = z.array(line)
 const count = z.int().min(0)
 
 export const role = z.enum(['master', 'agent'])
+export const oneService = z.enum(['zookeeper', 'mesos', 'marathon', 'agent'])
+export type OneService = z.output<typeof oneService>
 export type Role = z.infer<typeof role>
 
 /** Pinned when the plan is made. Nodes refuse a script with another digest. */
@@ -177,8 +179,8 @@ export const action = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('start-again'), node: nodeName, service }),
   z.strictObject({ do: z.literal('restore-subtree'), ...subtree }),
   z.strictObject({ do: z.literal('upgrade-node'), node: nodeName, role, script: upgradeScript }),
-  /** Its DC/OS services, not the machine. */
-  z.strictObject({ do: z.literal('restart-node'), node: nodeName, role }),
+  /** Its DC/OS services or one of them, not the machine. */
+  z.strictObject({ do: z.literal('restart-node'), node: nodeName, role, service: oneService.exactOptional() }),
   /** Ends its tasks, each after at most so many seconds; null: as long as it wants. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
   /** Its tasks run on, and no new ones start. */

@@ -1,6 +1,6 @@
 // Schemas of all checks that a gate can ask.
 import { z } from 'zod'
-import { replacedData, role, subtree, upgradeScript } from './actions.ts'
+import { oneService, replacedData, role, subtree, upgradeScript } from './actions.ts'
 import type { Immutable } from './types.ts'
 import { appId, dataImage, digest, line, mesosId, nodeName, version, znodePath, zxid } from './values.ts'
 
@@ -121,5 +121,6 @@ export const check = z.discriminatedUnion('ask', [
   /** ZooKeeper on this master has everything that the others have, and an id of its own. */
   z.strictObject({ ask: z.literal('member-is-filled'), node: nodeName, others: names }),
   z.strictObject({ ask: z.literal('marathon-answers') }),
+  z.strictObject({ ask: z.literal('service-answers'), node: nodeName, service: oneService, answers: z.boolean() }),
 ])
 export type Check = Immutable<z.infer<typeof check>>

@@ -22,6 +22,7 @@ import { othersAreWell } from '../checks/others-are-well.ts'
 import { othersCanFill } from '../checks/others-can-fill.ts'
 import { registrarRecovered } from '../checks/registrar-recovered.ts'
 import { scriptReachable } from '../checks/script-reachable.ts'
+import { serviceAnswers } from '../checks/service-answers.ts'
 import { storeWritable } from '../checks/store-writable.ts'
 import { zookeeperAtRest } from '../checks/zookeeper-at-rest.ts'
 import { zookeeperQuorum } from '../checks/zookeeper-quorum.ts'
@@ -61,4 +62,5 @@ export const checkers: Checkers<Check, World> = {
   'others-can-fill': othersCanFill,
   'member-is-filled': memberIsFilled,
   'marathon-answers': marathonAnswers,
+  'service-answers': serviceAnswers,
 }

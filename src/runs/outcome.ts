@@ -132,6 +132,11 @@ const withoutResult: { readonly backup: NoResult; readonly [runbook: string]: No
     state: 'Either nothing was deleted, or what is left is no longer a backup.',
     again: 'dcosctl backup prune',
   },
+  'restart-service': {
+    what: 'The restart did not succeed',
+    state: 'No other service was touched.',
+    again: 'dcosctl status',
+  },
   'forget-agent': {
     what: 'The agent was not removed',
     state: 'Nothing else was changed.',

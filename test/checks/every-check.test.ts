@@ -53,6 +53,7 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'ready-for-swap': { ask: 'ready-for-swap', what: 'zookeeper', masters, version: '2.1.1', room: 1000 },
   'others-can-fill': { ask: 'others-can-fill', node: 'm1', others: ['m2', 'm3'] },
   'member-is-filled': { ask: 'member-is-filled', node: 'm1', others: ['m2', 'm3'] },
+  'service-answers': { ask: 'service-answers', node: 'm1', service: 'marathon', answers: true },
   'marathon-answers': { ask: 'marathon-answers' },
 }
 const checks = Object.values(every)

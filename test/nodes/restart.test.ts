@@ -1,5 +1,6 @@
 // Restarting nodes: what is planned, what is refused, and what the step does with a restart that was cut off.
 import { describe, expect, test } from 'vitest'
+import { serviceAnswers } from '../../src/checks/service-answers.ts'
 import type { StepContext } from '../../src/engine/ports.ts'
 import { planRestart } from '../../src/nodes/plan-restart.ts'
 import { restartNode } from '../../src/nodes/restart-node.ts'
@@ -134,4 +135,19 @@ describe('the step', () => {
 
     expect(node('m1').steps.begun.size).toBe(2)
   })
+})
+
+test.each([
+  ['closed', true],
+  ['follower', false],
+  ['not-serving', false],
+] as const)('a ZooKeeper that is %s may be restarted alone: %s', async (zookeeper, well) => {
+  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  fake.node('m2').zookeeper = zookeeper
+
+  const { stages } = await planRestart(fake.world, { names: ['m2'], service: 'zookeeper', reason }, 'ann')
+
+  const first = stages[0]?.parts[0]
+  if (first?.kind !== 'gate' || first.check.ask !== 'service-answers') throw new Error('it must look first')
+  expect(await serviceAnswers(first.check, fake.world, new AbortController().signal)).toMatchObject({ well })
 })

@@ -160,6 +160,7 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'ready-for-swap': { ask: 'ready-for-swap', what: 'zookeeper', masters, version: '2.1.1', room: 1 },
   'others-can-fill': { ask: 'others-can-fill', node: 'm1', others: ['m2'] },
   'member-is-filled': { ask: 'member-is-filled', node: 'm1', others: ['m2'] },
+  'service-answers': { ask: 'service-answers', node: 'm1', service: 'marathon', answers: true },
   'marathon-answers': { ask: 'marathon-answers' },
 }
 

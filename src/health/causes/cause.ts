@@ -65,3 +65,6 @@ export const sayMoment = (at: string | number): string =>
   Number.isNaN(new Date(at).getTime())
     ? 'an unknown time'
     : `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
+
+export const restartCommand = (node: NodeName, service: UnitEvidence['service']): string =>
+  `dcosctl node restart ${node} --service ${services[service][0]}`

@@ -2,11 +2,11 @@
 import { basename } from 'node:path/posix'
 import { listAll, listSome } from '../../cluster/list-some.ts'
 import { type FullDisk, saysClockIsOff } from '../../dcos/node-evidence.ts'
-import { asRootOn, restartCommand } from '../../dcos/units.ts'
+import { asRootOn } from '../../dcos/units.ts'
 import { sayBytes } from '../../output/bytes.ts'
 import { quoteIfNeeded } from '../../ssh/quote.ts'
 import type { Symptom } from '../cluster-status.ts'
-import { ailing, type CauseRow, type Found, lookedAt, sayMoment, zookeeperServes } from './cause.ts'
+import { ailing, type CauseRow, type Found, lookedAt, restartCommand, sayMoment, zookeeperServes } from './cause.ts'
 
 const zookeeperDiskFull: CauseRow = {
   id: 'zookeeper-disk-full',

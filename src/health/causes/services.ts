@@ -1,12 +1,20 @@
 // Causes in ZooKeeper, Mesos and Marathon themselves. Each waits for the one before it, so they are asked in this order.
 import { onlyOneOut } from '../../cluster/zookeeper-members.ts'
 import { saysDamaged, type WatchedService } from '../../dcos/node-evidence.ts'
-import { asRootOn, logsOf, restartCommand, units } from '../../dcos/units.ts'
+import { asRootOn, logsOf, units } from '../../dcos/units.ts'
 import { sayRoughly } from '../../output/durations.ts'
 import { restoreAllLogs, sayLostLogs } from '../../survey/lost-logs.ts'
 import { forgetAdvice, sayUnreachable } from '../../survey/unreachable-agents.ts'
 import { knownNow, type Symptom } from '../cluster-status.ts'
-import { type Ailing, ailing, type CauseRow, type ClusterEvidence, type Found, sayMoment } from './cause.ts'
+import {
+  type Ailing,
+  ailing,
+  type CauseRow,
+  type ClusterEvidence,
+  type Found,
+  restartCommand,
+  sayMoment,
+} from './cause.ts'
 
 type OfUnit = (unit: Ailing, evidence: ClusterEvidence) => Found | false
 

@@ -1,0 +1,43 @@
+// Restarts one service that hangs. The cluster need not be healthy: what does not answer is of no use to it.
+import type { OneService } from '../src/plan/actions.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { NodeName, TimeLimit } from '../src/plan/types.ts'
+import { gate, stage, stages, step } from '../src/plan/words.ts'
+
+export interface RestartServiceOptions {
+  readonly cluster: DcosPlan['cluster']
+  readonly node: NodeName
+  readonly service: OneService
+  readonly reason: string
+  readonly patience: TimeLimit
+}
+
+const names = { zookeeper: 'ZooKeeper', mesos: 'the Mesos master', marathon: 'Marathon', agent: 'the Mesos agent' }
+
+export function restartService({ cluster, node, service, reason, patience }: RestartServiceOptions): DcosPlan {
+  const title = `Restart ${names[service]} on ${node}`
+  const asked = { ask: 'service-answers', node, service } as const
+  return {
+    format: 1,
+    runbook: 'restart-service',
+    // ZooKeeper may have no quorum, and an upgrade may be paused because of this service.
+    lock: 'reading-without-zookeeper',
+    onFailure: 'end',
+    cluster,
+    title,
+    notes: [`Reason: ${reason}`, 'A service that somebody has stopped stays stopped.'],
+    accepted: [],
+    stages: stages(
+      stage('restart', title, [
+        gate('hangs', 'It does not answer', { ...asked, answers: false }, { ...patience, within: 0, steady: 0 }),
+        step('restart', 'Restart it', {
+          do: 'restart-node',
+          node,
+          role: service === 'agent' ? 'agent' : 'master',
+          service,
+        }),
+        gate('answers', 'It answers again', { ...asked, answers: true }, patience),
+      ]),
+    ),
+  }
+}
