@@ -1,6 +1,10 @@
 // What a test needs beyond Node.js. Where that is missing the test is skipped, and bin/test says why.
 import { existsSync } from 'node:fs'
 import { delimiter, resolve } from 'node:path'
+import { putUnpackedOnPath } from './unpacked.ts'
+
+// Whoever starts such a program asks here first whether it exists.
+putUnpackedOnPath()
 
 declare module 'vitest' {
   interface TaskMeta {

@@ -1,4 +1,4 @@
-// bin/setup on a machine that lacks something: one sentence, before anything is installed.
+// bin/setup on a machine that lacks something.
 import { spawnSync } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -22,4 +22,14 @@ test('an ordinary user is told in one line which packages are missing, and nothi
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' })
   expect(stderr).toMatch(/^setup: Run this as root, or ask .* install these Debian packages first: libatomic1 .+\n$/)
   expect(existsSync(called)).toBe(false)
+})
+
+test.each([
+  ['--help', 0],
+  ['lihgt', 2],
+])('%s prints the usage and installs nothing', (word, exit) => {
+  const { status, stdout, stderr } = spawnSync(setup, [word], { encoding: 'utf8' })
+
+  expect(status).toBe(exit)
+  expect(stdout + stderr).toMatch(/^bin\/setup \[/)
 })

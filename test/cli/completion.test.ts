@@ -1,8 +1,9 @@
-// Completion in a real bash, asked as it asks when somebody presses Tab.
+// Completion in a real bash and fish, asked as they ask when somebody presses Tab.
 import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { notInstalled, unless } from '../needs.ts'
 import { scratch } from '../scratch.ts'
 
 const launcher = join(import.meta.dirname, '../../bin/dcosctl')
@@ -19,13 +20,31 @@ COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _dcosctl; printf '%s\\n' "\${COMPREPL
     .split('\n')
 }
 
-test.each([
+const cases = [
   [['up'], ['upgrade']],
   [['backup', 'sch'], ['schedule']],
   [['backup', 'schedule', 're'], ['remove']],
   [['backup', 'list', '--c'], ['--config']],
   [['check', 'all'], ['all-serving']],
   [['restore', '2026-11-20'], ['2026-11-20T020000Z-7f3a']],
-])('dcosctl %j completes to %j', (words, expected) => {
+] as const
+
+test.each(cases)('dcosctl %j completes to %j', (words, expected) => {
   expect(completed(...words)).toEqual(expected)
+})
+
+test('fish completes the same', unless(notInstalled(['fish'])), () => {
+  const home = scratch()
+  mkdirSync(join(home, '.local/state/dcosctl/orchard/runs/2026-11-20T020000Z-7f3a'), { recursive: true })
+  const questions = cases.map(([words]) => `complete -C 'dcosctl ${words.join(' ')}'`)
+  const input = [`function dcosctl; '${launcher}' $argv; end`, 'dcosctl completion fish | source', ...questions].join(
+    '\n',
+  )
+
+  const answer = execFileSync('fish', ['--no-config', '-c', input], {
+    encoding: 'utf8',
+    env: { PATH: process.env.PATH, HOME: home },
+  })
+
+  expect(answer.trim().split('\n')).toEqual(cases.flatMap(([, expected]) => expected))
 })

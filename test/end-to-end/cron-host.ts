@@ -11,6 +11,7 @@ import type { Lab } from '../lab/lab.ts'
 import { repository } from '../lab/paths.ts'
 import { notInstalled } from '../needs.ts'
 import { hasKeyAlready } from '../signing.ts'
+import { rootOf } from '../unpacked.ts'
 
 export interface CronHost {
   /** Root's home on this host; `.ssh` and the state of runs are in it. */
@@ -49,7 +50,7 @@ export const cronUnavailable = (): string | undefined =>
 export async function cronHost(lab: Lab, faster: number): Promise<CronHost> {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-cron-'))
   const at = (name: string) => join(folder, name)
-  for (const name of ['home', 'cron.d', 'spool/crontabs', 'mail', 'sbin']) mkdirSync(at(name), { recursive: true })
+  for (const name of ['home', 'cron.d', 'spool/cron/crontabs', 'mail', 'sbin']) mkdirSync(at(name), { recursive: true })
   hasKeyAlready(join(at('home'), '.local/state'))
   const passwd = readFileSync('/etc/passwd', 'utf8').replace(/^(root:.*:)[^:]*(:[^:]*)$/m, `$1${at('home')}$2`)
   writeFileSync(at('passwd'), passwd)
@@ -58,14 +59,16 @@ export async function cronHost(lab: Lab, faster: number): Promise<CronHost> {
   writeFileSync(at('pam'), ['auth', 'account', 'session'].map(kind => `${kind} required pam_permit.so\n`).join(''))
   const sendmail = `#!/bin/sh\ncat >${at('mail')}/.$$ && mv ${at('mail')}/.$$ ${at('mail')}/$(date +%s%N)\n`
   writeFileSync(at('sbin/sendmail'), sendmail, { mode: 0o755 })
+  const root = rootOf('cron')
   const script = `set -e
 mount --make-rprivate /
+${root && `mount -t overlay -o lowerdir=/etc:${root}/etc overlay /etc`}
 mount --bind ${at('cron.d')} /etc/cron.d
 mount --bind ${at('crontab')} /etc/crontab
-mount --bind ${at('spool')} /var/spool/cron
+mount --bind ${at('spool')} /var/spool
 mount --bind ${at('passwd')} /etc/passwd
 mount --bind ${at('pam')} /etc/pam.d/cron
-mount -t overlay -o lowerdir=${at('sbin')}:/usr/sbin overlay /usr/sbin
+mount -t overlay -o lowerdir=${at('sbin')}:/usr/sbin${root && `:${root}/usr/sbin`} overlay /usr/sbin
 mount -t tmpfs tmpfs /run
 hostname control
 touch ${at('ready')}

@@ -9,11 +9,13 @@ import { labUnavailable } from './requirements.ts'
 import { sayOnStderr } from './say.ts'
 import { down } from './start-supervisor.ts'
 import { type MesosKind, mesosKinds } from './topology.ts'
+import { ensureClusterFile, workstationOf } from './workstation.ts'
 import { ensureZookeeper } from './zookeeper-of-dcos.ts'
 
 const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debian, root).
 
   npm run lab -- up [--masters 3] [--agents 3] [--version 2.1.1] [--no-s3] [--mesos real]
+  npm run lab -- shell [-- COMMAND…]       where dcosctl, ssh m1 and curl m1:8080 just work
   npm run lab -- exec -- COMMAND…          on the operator's workstation: this machine's files, the lab's network
   npm run lab -- ssh NODE [-- COMMAND…]    into a node, as the operator would
   npm run lab -- fault NAME NODE [on|off]
@@ -74,6 +76,8 @@ async function run(): Promise<number> {
       process.stdout.write(`The lab is up: ${lab.paths.description}\n`)
       return 0
     }
+    case 'shell':
+      return shell(wantLab(values.dir))
     case 'exec':
       return inForeground(wantLab(values.dir).operator, wantCommand())
     case 'ssh':
@@ -98,6 +102,13 @@ async function run(): Promise<number> {
     default:
       throw new Usage(`There is no '${verb}'.`)
   }
+}
+
+async function shell(lab: Lab): Promise<number> {
+  const workstation = workstationOf(lab)
+  await ensureClusterFile(lab, workstation)
+  process.chdir(workstation.cwd)
+  return inForeground(lab.operator, rest.length > 0 ? rest : ['bash', '--rcfile', '.bashrc'], workstation.env)
 }
 
 function ssh(lab: Lab, node: string): number {
@@ -140,11 +151,11 @@ async function logs(lab: Lab, node: string, unit: string | undefined): Promise<n
 }
 
 /** Becomes the command: its input, terminal, signals and exit status are then its own. */
-function inForeground(prefix: readonly string[], argv: readonly string[]): never {
+function inForeground(prefix: readonly string[], argv: readonly string[], env = process.env): never {
   const { execve } = process
   if (!execve) throw new Error(`Node ${process.version} can't become another program (process.execve is missing).`)
   const [file = '', ...args] = [...prefix, ...argv]
-  return execve(`/usr/bin/${file}`, [file, ...args], process.env)
+  return execve(`/usr/bin/${file}`, [file, ...args], env)
 }
 
 function wantLab(dir: string): Lab {

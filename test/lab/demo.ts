@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
-import { endCommand, howToGoOn, say, tellStory } from './demo-story.ts'
+import { endCommand, say, tellStory } from './demo-story.ts'
 import { type Lab, labUp } from './lab.ts'
 import { defaultDirectory } from './paths.ts'
 import { down } from './start-supervisor.ts'
@@ -16,11 +16,21 @@ const installed = '2.1.1'
 
 const introduction = {
   full: `A DC/OS ${installed} cluster starts on this machine: 3 masters and 3 agents.
-Each node is a container with its own systemd, sshd and disk. ZooKeeper and the
-S3 store are real; Mesos, Marathon and the rest are simulated.`,
+Each node is a container with its own systemd, sshd and disk. ZooKeeper is real;
+Mesos, Marathon and the rest are simulated.`,
   light: `A DC/OS ${installed} cluster starts on this machine: 3 masters and 3 agents.
 Each node is a folder with its own sshd and sudo. ZooKeeper is real; systemd,
 Mesos, Marathon and the rest are simulated.`,
+}
+
+const afterwards = {
+  gone: `Done. The cluster is gone.
+
+  To play with one:       bin/demo --keep`,
+  kept: `Done. The cluster keeps running.
+
+  To play with it:        npm run lab -- shell
+  To end it:              npm run lab -- down`,
 }
 
 interface Options {
@@ -30,11 +40,10 @@ interface Options {
 }
 
 async function demo({ light, keep, dir }: Options): Promise<number> {
-  const began = performance.now()
   say(introduction[light ? 'light' : 'full'])
   let lab: Lab | undefined
   try {
-    lab = await labUp({ dir, light, version: installed, say: line => console.log(`  ${line}`) })
+    lab = await labUp({ dir, light, s3: false, version: installed, say: line => console.log(`  ${line}`) })
     await tellStory(lab)
     if (!keep) await lab.down()
   } catch (error) {
@@ -44,7 +53,7 @@ async function demo({ light, keep, dir }: Options): Promise<number> {
     await lab?.down()
     return status
   }
-  say(`Done in ${Math.round((performance.now() - began) / 1000)} s.${keep ? ` ${howToGoOn(lab)}` : ''}`)
+  say(`${afterwards[keep ? 'kept' : 'gone']}\n  For your own cluster:   runbooks/getting-started.md`)
   return 0
 }
 
@@ -65,8 +74,6 @@ const { values } = parseArgs({
     dir: { type: 'string', default: defaultDirectory },
   },
 })
-// Until `dcosctl backup` can back up a ZooKeeper that has written no snapshot yet (README.md, "Commands").
-process.env.LAB_SNAP_COUNT ??= '20'
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, async () => {
     stopping = true

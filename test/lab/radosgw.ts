@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { notInstalled } from '../needs.ts'
+import { rootOf } from '../unpacked.ts'
 
 const run = promisify(execFile)
 
@@ -151,7 +152,7 @@ interface Places {
 
 /** cephx stays on: without it radosgw 16 hangs in AUTH_CONNECTING. */
 function configuration({ dir, address, port, fsid, monAddresses }: Places): string {
-  const [classes] = globSync('/usr/lib/*/rados-classes')
+  const [classes] = globSync(['/usr/lib/*/rados-classes', `${rootOf('ceph-mon')}/usr/lib/*/rados-classes`])
   const settings = {
     fsid,
     keyring: join(dir, 'keyring'),

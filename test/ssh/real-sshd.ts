@@ -1,13 +1,16 @@
 // The real OpenSSH sshd as a process of its own on 127.0.0.1, with its own configuration, keys and home.
 import { spawn, spawnSync } from 'node:child_process'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { notInstalled } from '../needs.ts'
+import { rootOf, unpackedPrograms } from '../unpacked.ts'
 import type { KeyPair } from './keys.ts'
 
-const program = '/usr/sbin/sshd'
+const root = rootOf('openssh-server')
+const program = root ? join(unpackedPrograms, 'sshd') : '/usr/sbin/sshd'
 
 /** Why tests on the real sshd cannot run here, or undefined. */
 export const whyNoSshd = notInstalled([program])
@@ -57,12 +60,15 @@ export async function realSshd(
     `SetEnv HOME=${home} PATH=${bin}:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin ${(options.env ?? []).join(' ')}`,
     ...(options.settings ?? []),
   ]
+  const { args, env } = await whereUnpacked(join(folder, name))
   // OpenSSH 9.8 and newer shuts out an address that often leaves without logging in, as tests do; older ones lack the word.
   const patient = 'PerSourcePenalties=no'
-  const isKnown = spawnSync(program, ['-t', '-f', '/dev/null', '-h', options.hostKey.file, '-o', patient]).status === 0
+  const isKnown =
+    spawnSync(program, ['-t', '-f', '/dev/null', '-h', options.hostKey.file, '-o', patient, ...args], { env })
+      .status === 0
   if (isKnown) lines.push(patient.replace('=', ' '))
   await writeFile(config, `${lines.join('\n')}\n`)
-  const sshd = spawn(program, ['-D', '-e', '-f', config], { stdio: ['ignore', 'ignore', 'pipe'] })
+  const sshd = spawn(program, ['-D', '-e', '-f', config, ...args], { env, stdio: ['ignore', 'ignore', 'pipe'] })
   let complaints = ''
   sshd.stderr.on('data', chunk => {
     complaints += chunk
@@ -80,6 +86,19 @@ export async function realSshd(
     }
   }
   return { port, user, home, bin, stop }
+}
+
+/** An sshd that was not installed lacks its user, and since OpenSSH 9.8 the programs that it starts. */
+async function whereUnpacked(folder: string): Promise<{ args: readonly string[]; env: NodeJS.ProcessEnv }> {
+  if (!root) return { args: [], env: process.env }
+  const passwd = join(folder, 'passwd')
+  await writeFile(passwd, `${await readFile('/etc/passwd', 'utf8')}sshd:x:65533:65534::/run/sshd:/usr/sbin/nologin\n`)
+  const args = ['Session', 'Auth'].flatMap(part => {
+    const path = `${root}/usr/lib/openssh/sshd-${part.toLowerCase()}`
+    return existsSync(path) ? ['-o', `Sshd${part}Path=${path}`] : []
+  })
+  const users = { LD_PRELOAD: 'libnss_wrapper.so', NSS_WRAPPER_PASSWD: passwd, NSS_WRAPPER_GROUP: '/etc/group' }
+  return { args, env: { ...process.env, ...users } }
 }
 
 async function freePort(): Promise<number> {

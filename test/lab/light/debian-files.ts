@@ -1,6 +1,7 @@
 // The programs of this machine that a light node gets: files of installed Debian packages and of all they depend on.
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readlinkSync } from 'node:fs'
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { rootOf } from '../../unpacked.ts'
 import { unlessMissing } from './in-node.ts'
 
 /** Beside what Debian calls essential: what the upgrade script, the services and dcosctl's steps need. */
@@ -22,11 +23,15 @@ const zookeeper = 'libzookeeper-java'
 const kept = /^\/(etc|usr\/(s?bin|lib|lib64|libexec)|usr\/share\/(java|base-passwd))\//
 const unused = /\/(perl|perl-base|perl5|gconv|apt|dpkg|systemd)\//
 
+/** Of the wanted packages that bin/setup has unpacked. A node gets these files too. */
+export const unpackedRoots = (): readonly string[] => wanted.map(rootOf).filter(root => root !== '')
+
 /** Paths seen from `/`, without links among their folders: usr/bin/…, where the package says /bin/…. */
 export function filesOfNodes(): readonly string[] {
   const installed = installedPackages()
   const programs = installed.filter(({ name, essential }) => essential || wanted.includes(name))
-  const needed = new Set(programs)
+  const depends = unpackedRoots().flatMap(root => groups(readFileSync(`${root}/depends`, 'utf8')))
+  const needed = new Set([...programs, ...neededBy({ depends }, installed)])
   // A set gives out what is added to it while it is walked.
   for (const found of needed) for (const other of neededBy(found, installed)) needed.add(other)
   const jars = installed
@@ -74,7 +79,7 @@ function installedPackages(): readonly Installed[] {
   })
 }
 
-const neededBy = ({ depends }: Installed, installed: readonly Installed[]): readonly Installed[] =>
+const neededBy = ({ depends }: Pick<Installed, 'depends'>, installed: readonly Installed[]): readonly Installed[] =>
   depends.flatMap(names => {
     const isMeant = ({ name, provides }: Installed) =>
       names.includes(name) || names.some(each => provides.includes(each))

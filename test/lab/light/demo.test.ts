@@ -4,23 +4,32 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { unless } from '../../needs.ts'
 import { command } from '../command.ts'
 import { repository } from '../paths.ts'
+import { down } from '../start-supervisor.ts'
 import { lightLabUnavailable } from './requirements.ts'
 
 test(
-  'the demo tells its story in the light lab and leaves nothing running',
+  'the demo tells its story in the light lab, has a shell, and leaves nothing running',
   unless(lightLabUnavailable()),
   async () => {
     const dir = mkdtempSync(join(tmpdir(), 'dcosctl-demo-'))
-    const demo = [process.execPath, join(repository, 'test/lab/demo.ts'), '--light', '--dir', dir] as const
+    const demo = [process.execPath, join(repository, 'test/lab/demo.ts'), '--light', '--keep', '--dir', dir] as const
+    onTestFinished(() => down(dir))
     const { exit, stdout, stderr } = await command(demo, { seconds: 280 })
 
     expect({ exit, stderr: exit === 0 ? '' : stderr + stdout }).toEqual({ exit: 0, stderr: '' })
     const told = [...stdout.matchAll(/\$ dcosctl ([a-z]+)/g)].map(([, verb]) => verb)
     expect(told).toEqual(['init', 'check', 'backup', 'backup', 'upgrade', 'upgrade', 'run', 'restore', 'status'])
+    expect(stdout).not.toContain('export ')
+    const input = 'set -e; dcosctl check; ssh -n m2 hostname; curl -fsS m1:8080/v2/apps; lab down'
+    const shell = await command([process.execPath, join(repository, 'test/lab/cli.ts'), 'shell', '--dir', dir], {
+      input,
+      seconds: 90,
+    })
+    expect(shell).toMatchObject({ exit: 0, stdout: expect.stringMatching(/healthy.*\nm2\n.*\/shop\/queue/s) })
     expect((await command(['pgrep', '--full', dir], { seconds: 10 })).stdout).toBe('')
     rmSync(dir, { recursive: true, force: true })
   },

@@ -1,15 +1,19 @@
 #!/bin/bash
-# Makes the folder that all light nodes are hard links of. $1: new folder; $2: the repository; then the npm packages of the services.
+# Makes the folder that all light nodes are hard links of. $1: new folder; $2: the repository; $3: unpacked packages; then the npm packages of the services.
 # On stdin: the files of this machine that a node gets. Copies: nothing that a node does may reach the machine's own.
 set -euo pipefail
-root=$1 repository=$2
-shift 2
+root=$1 repository=$2 unpacked=$3
+shift 3
 here=$repository/test/lab/light
 umask 022
 
 mkdir -p "$root"
 tar --create --directory=/ --no-recursion --files-from=- | tar --extract --preserve-permissions --directory="$root"
+for tree in $unpacked; do
+  tar --create --directory="$tree" --exclude=usr/share --exclude=systemd etc usr | tar --extract --preserve-permissions --directory="$root"
+done
 cd "$root"
+chmod u+s usr/bin/sudo
 for name in bin sbin lib lib64; do
   mkdir -p "usr/$name"
   ln -s "usr/$name" "$name"

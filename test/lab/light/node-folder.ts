@@ -7,7 +7,7 @@ import { hostFiles, type NodeFile, writeNodeFiles } from '../node-files.ts'
 import { type LabPaths, repository } from '../paths.ts'
 import { nodeFiles, type NodeSpec as ServicesSpec } from '../services/install.ts'
 import type { NodeSpec } from '../topology.ts'
-import { filesOfNodes } from './debian-files.ts'
+import { filesOfNodes, unpackedRoots } from './debian-files.ts'
 import { unlessMissing } from './in-node.ts'
 
 const seconds = 120
@@ -16,7 +16,10 @@ const seconds = 120
 export async function makeFirstNode(folder: string): Promise<void> {
   const files = filesOfNodes().filter(path => unlessMissing(() => lstatSync(`/${path}`))?.isDirectory() === false)
   const script = join(import.meta.dirname, 'first-node.sh')
-  await must([script, folder, repository, ...npmPackagesWith('classic-level')], { input: files.join('\n'), seconds })
+  await must([script, folder, repository, unpackedRoots().join(' '), ...npmPackagesWith('classic-level')], {
+    input: files.join('\n'),
+    seconds,
+  })
 }
 
 /** Folders of the repository: of an npm package and of all it depends on. What a package has for itself lies in its own. */

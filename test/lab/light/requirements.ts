@@ -1,7 +1,15 @@
 // What tests of the light lab need.
 import { notInstalled } from '../../needs.ts'
+import { rootOf } from '../../unpacked.ts'
 
-const programs = ['/usr/sbin/sshd', '/usr/bin/java', '/usr/share/java/zookeeper.jar', 'sudo', 'jq', 'unzip']
+const programs = [
+  'sshd',
+  '/usr/bin/java',
+  '/usr/share/java/zookeeper.jar',
+  `${rootOf('sudo')}/usr/bin/sudo`,
+  'jq',
+  'unzip',
+]
 
 /** The reason why they can't run here. */
 export const lightLabUnavailable = (): string | undefined =>

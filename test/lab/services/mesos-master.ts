@@ -2,7 +2,7 @@
 // overlay state in replicated logs of the real format.
 import { randomUUID } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
-import { faultIsOn } from './faults.ts'
+import { faultIsOn, faultsFolder } from './faults.ts'
 import { type Answer, empty, html, json, type Request, serve, unauthorized } from './http.ts'
 import type { JsonObject } from './json.ts'
 import { Leading } from './leading.ts'
@@ -41,7 +41,9 @@ async function openLog(name: string, heldBack: () => boolean): Promise<Replicate
   return new ReplicatedLog({ name, replica: await Replica.open(folder), peers, heldBack })
 }
 
-const log = await openLog('replicated_log', () => faultIsOn(config.root, 'registrar-does-not-recover'))
+const stuck = 'registrar-does-not-recover'
+if (faultIsOn(config.root, stuck)) console.log(`Replica stays RECOVERING: /${faultsFolder}/${stuck} exists`)
+const log = await openLog('replicated_log', () => faultIsOn(config.root, stuck))
 const overlayLog = await openLog('overlay_replicated_log', () => false)
 const logs = new Map(
   [log, overlayLog].map((found, index) => [logPath(index === 0 ? 'replicated_log' : 'overlay_replicated_log'), found]),
