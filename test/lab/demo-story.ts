@@ -32,7 +32,8 @@ $ cat >> ${basename(clusterFile)}${settings.replaceAll('\n', '\n    ')}`)
   await appendFile(clusterFile, settings)
 
   const isHealthy = async () => (await lab.exec(['dcosctl', 'check'], { cwd, env })).exit === 0
-  await until('the cluster is healthy', healthySeconds, isHealthy, 500)
+  // If it never is, the next command shows why.
+  await until('the cluster is healthy', healthySeconds, isHealthy, 500).catch(() => undefined)
   await type('dcosctl check')
   await type('dcosctl backup')
   await type('dcosctl backup verify')

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
+import { textColumns, wrap } from '../../src/plan/wrap.ts'
 import { endCommand, say, tellStory } from './demo-story.ts'
 import { type Lab, labUp } from './lab.ts'
 import { defaultDirectory } from './paths.ts'
@@ -43,7 +44,13 @@ async function demo({ light, keep, dir }: Options): Promise<number> {
   say(introduction[light ? 'light' : 'full'])
   let lab: Lab | undefined
   try {
-    lab = await labUp({ dir, light, s3: false, version: installed, say: line => console.log(`  ${line}`) })
+    lab = await labUp({
+      dir,
+      light,
+      s3: false,
+      version: installed,
+      say: line => console.log(wrap(`  ${line}`, textColumns, '    ').join('\n')),
+    })
     await tellStory(lab)
     if (!keep) await lab.down()
   } catch (error) {
