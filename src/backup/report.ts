@@ -2,6 +2,7 @@
 
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { table } from '../cli/table.ts'
+import { counted } from '../cluster/list-some.ts'
 import { ageOf } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized } from '../output/one-line.ts'
@@ -90,7 +91,7 @@ function signerLines(examined: readonly ExaminedBackup[]): readonly string[] {
   const bySaying = Map.groupBy(examined, ({ signed }) => saySigned(signed))
   return [...bySaying].map(([says, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
-    const which = isTrusted ? String(backups.length) : backups.map(({ backup }) => backup).join(', ')
+    const which = isTrusted ? counted(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
     const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
     return `${capitalized(says)}: ${which}${isUnsigned ? "\n  if they are yours, sign them:  dcosctl backup sign --all --reason '…'" : ''}`
   })

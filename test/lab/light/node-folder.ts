@@ -16,18 +16,15 @@ const seconds = 120
 export async function makeFirstNode(folder: string): Promise<void> {
   const files = filesOfNodes().filter(path => unlessMissing(() => lstatSync(`/${path}`))?.isDirectory() === false)
   const script = join(import.meta.dirname, 'first-node.sh')
-  await must(
-    [script, folder, repository, unpackedRoots().join(' '), ...npmPackagesWith(['classic-level', 'zod', 'yaml'])],
-    {
-      input: files.join('\n'),
-      seconds,
-    },
-  )
+  await must([script, folder, repository, unpackedRoots().join(' '), ...npmPackagesWith('classic-level')], {
+    input: files.join('\n'),
+    seconds,
+  })
 }
 
-/** Folders of the repository: of npm packages and of all they depend on. What a package has for itself lies in its own. */
-function npmPackagesWith(names: readonly string[]): readonly string[] {
-  const folders = new Set(names.map(name => `node_modules/${name}`))
+/** Folders of the repository: of an npm package and of all it depends on. What a package has for itself lies in its own. */
+function npmPackagesWith(name: string): readonly string[] {
+  const folders = new Set([`node_modules/${name}`])
   for (const folder of folders) {
     const about: { dependencies?: object } = JSON.parse(readFileSync(join(repository, folder, 'package.json'), 'utf8'))
     for (const needed of Object.keys(about.dependencies ?? {})) {
