@@ -2,13 +2,16 @@
 import { z } from 'zod'
 
 /**
- * The runner prints one JSON for each kind of check. DC/OS 1.10 and 1.11 have it in dcos-diagnostics, if at all: looked for
+ * Sets `runner`. DC/OS 1.10 and 1.11 have it in dcos-diagnostics, if at all: looked for
  * as the upgrade script does (dcos/dcos dcos_installer/upgrade.py).
  */
-export const checkRunnerScript = `
-runner=none
+export const findRunnerScript = `runner=none
 if [ -f /opt/mesosphere/bin/dcos-check-runner ]; then runner=dcos-check-runner
-elif [ -f /opt/mesosphere/etc/dcos-diagnostics-runner-config.json ]; then runner=dcos-diagnostics; fi
+elif [ -f /opt/mesosphere/etc/dcos-diagnostics-runner-config.json ]; then runner=dcos-diagnostics; fi`
+
+/** The runner prints one JSON for each kind of check. */
+export const checkRunnerScript = `
+${findRunnerScript}
 echo "runner=$runner"
 [ "$runner" = none ] || for kind in node-poststart cluster; do
   printf '%s=' "$kind"

@@ -1,6 +1,6 @@
 // What a node's host is like, by one script: clock, memory, disks, journal, certificates. Pure parser beside it.
 import { X509Certificate } from 'node:crypto'
-import { resultOfCheck } from './check-runner.ts'
+import { findRunnerScript, resultOfCheck } from './check-runner.ts'
 import { mesosFolderFunction } from './mesos-folders.ts'
 import { brokenSwapScript } from './node.ts'
 import { readSaid, sayFunction } from './said.ts'
@@ -28,7 +28,8 @@ done
 [ -d /var/lib/dcos/cockroach ] && say iam "$(curl -fskLm 5 http://127.0.0.1:8090/_status/vars 2>/dev/null |
   awk '/^ranges_(unavailable|underreplicated)/ { sum += $2; seen = 1 } END { if (seen) print sum; else print "silent" }')"
 say clock "$(timeout 5 timedatectl 2>/dev/null | sed -n 's/^.*synchronized: *//p')"
-say clock-check "$(timeout 10 /opt/mesosphere/bin/dcos-shell dcos-check-runner check node-poststart clock_sync 2>/dev/null)"
+${findRunnerScript}
+say clock-check "$([ "$runner" = none ] || timeout 10 /opt/mesosphere/bin/dcos-shell "$runner" check node-poststart clock_sync 2>/dev/null)"
 `
 
 /** Of the line by which systemd logs that a unit has started (systemd sd-messages.h, SD_MESSAGE_UNIT_STARTED). */

@@ -12,7 +12,7 @@ import { readJournal } from '../../src/engine/journal-file.ts'
 import { type Ended, exitStatus } from '../lab/command.ts'
 import { until } from '../lab/deadline.ts'
 import type { Lab } from '../lab/lab.ts'
-import { newestVersion, upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
+import { upgradeScriptPath, upgradeTarget } from '../lab/services/upgrade-script-path.ts'
 import { hasKeyAlready } from '../signing.ts'
 
 export type FileOfCluster = z.input<typeof clusterFileSchema>
@@ -81,7 +81,7 @@ export function clusterFileOf({ description }: Lab, backups: string): FileOfClus
     // The disks are those of this machine.
     checks: { limits: { 'disk-space': 0 } },
     upgrade: {
-      scriptUrl: `${bootstrapUrl}${upgradeScriptPath(version, newestVersion)}`,
+      scriptUrl: `${bootstrapUrl}${upgradeScriptPath(version, upgradeTarget(version))}`,
       agents: { atMost: 1, canaries: 1, soak: '1s' },
     },
     patience: {

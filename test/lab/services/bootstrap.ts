@@ -1,17 +1,15 @@
 // Simulated bootstrap host: serves the node upgrade script and the packages it fetches, as `genconf/serve` does.
-// Started with LAB_BOOTSTRAP={"version": installed version, "masters": count, "bootstrapUrl": own URL, "target"?: version}.
+// Started with LAB_BOOTSTRAP={"version": installed version, "masters": count, "bootstrapUrl": own URL}.
 import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type Answer, plain, serve } from './http.ts'
 import { imageCommit, type Package, packagesOf } from './packages.ts'
-import { newestVersion, newSetting, upgradeScriptPath } from './upgrade-script-path.ts'
+import { newSetting, upgradeScriptPath, upgradeTarget } from './upgrade-script-path.ts'
 
-const spec: { version: string; masters: number; bootstrapUrl: string; target?: string } = JSON.parse(
-  process.env.LAB_BOOTSTRAP ?? '{}',
-)
-const target = spec.target ?? newestVersion
+const spec: { version: string; masters: number; bootstrapUrl: string } = JSON.parse(process.env.LAB_BOOTSTRAP ?? '{}')
+const target = upgradeTarget(spec.version)
 
 async function upgradeScript(to: string, packages: readonly Package[]): Promise<string> {
   const template = await readFile(new URL('node-files/dcos_node_upgrade.sh', import.meta.url), 'utf8')
@@ -66,7 +64,7 @@ async function generated(to: string, settings?: string): Promise<readonly [path:
   }
 }
 
-// The newest version, and another configuration of the one that is installed.
+// A newer version, and another configuration of the one that is installed.
 const files = new Map([...(await generated(target)), ...(await generated(spec.version, newSetting))])
 const url = new URL(spec.bootstrapUrl)
 await serve(url.hostname, Number(url.port === '' ? 80 : url.port), async ({ path }): Promise<Answer> => {

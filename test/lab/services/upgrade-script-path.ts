@@ -1,8 +1,13 @@
 // Where the simulated bootstrap host serves the upgrade script from one version to another.
 import { createHash } from 'node:crypto'
 
-/** What the lab upgrades to. */
+/** What most labs upgrade to. */
 export const newestVersion = '2.2.1'
+
+const smallerSteps: Readonly<Record<string, string>> = { '1.10.11': '1.11.12', '2.0.2': '2.0.4' }
+
+/** The version that the bootstrap host offers to a lab of that version. */
+export const upgradeTarget = (from: string): string => smallerSteps[from] ?? newestVersion
 
 /** What the configuration of the installed version gains, served under the path from that version to itself. */
 export const newSetting = 'dns_search: lab.example\n'

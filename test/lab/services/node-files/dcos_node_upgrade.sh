@@ -87,6 +87,8 @@ if [[ "$SKIP_CHECKS" = "false" ]]; then
     tries=300
     set +o errexit
     runner=/opt/mesosphere/bin/dcos-check-runner
+    # For 1.11. Unlike in its real script, the checks have no effect here either.
+    [ -f $runner ] || runner=/opt/mesosphere/bin/dcos-diagnostics
     cmd="$runner check node-poststart && $runner check cluster"
     until said="$($cmd 2>&1)" || [[ $tries -eq 0 ]]; do
         sleep 1
