@@ -44,6 +44,11 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
     expect(ended.exit, `dcosctl ${args.join(' ')}\n${ended.stdout}${ended.stderr}`).toBe(0)
     return ended
   }
+  const init = (file: string) => {
+    const { ssh } = lab.description
+    const login = ['--user', ssh.user, '--identity', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
+    return ['init', '--master', lab.node('m1').address, ...login, '--config', file]
+  }
   const because = ['--reason', 'a test', '--confirm', 'lab']
 
   test('an agent that does not come back holds up its gate, whatever Mesos said of it before the restart', async () => {
@@ -69,7 +74,7 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
     expect((await succeeds('backup', 'list')).stdout).toMatch(/ all +stored/)
     expect((await succeeds('backup', 'show', 'latest')).stdout).toContain('Everything in it can be restored now.')
     await succeeds('backup', 'verify', '--drill-on', 'm1')
-    await succeeds('restore', 'latest', '--only', 'path:/marathon/state', '--how', 'overwrite', ...because)
+    await succeeds('restore', 'latest', '--only', 'path:/marathon/state', '--how', 'overwrite', '--confirm', 'lab')
 
     for (const node of mastersOf(lab))
       expect(await onNode(lab, node, 'ps -eo args | grep "[/]dev/tcp/" || true')).toBe('')
@@ -80,13 +85,11 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
     await onMasters('exhibitor-tls', true)
 
     const file = join(folder, 'found.yaml')
-    const { ssh, nodes } = lab.description
-    const login = ['--user', ssh.user, '--identity', ssh.identityFile, '--known-hosts', ssh.knownHostsFile]
-    await succeeds('init', '--master', nodes[0]?.address ?? '', ...login, '--config', file)
+    await succeeds(...init(file))
     expect(readFileSync(file, 'utf8')).toContain('name: m3')
     await succeeds('backup', '--way', 'stopped')
     await succeeds('node', 'restart', 'm1', ...because)
-    await succeeds('restore', 'latest', '--only', 'zookeeper', ...because)
+    await succeeds('restore', 'latest', '--only', 'zookeeper', '--confirm', 'lab')
     expect((await operator.dcosctl(['check', '--all'])).stdout).not.toContain('exhibitor-tls-artifacts')
     await onMasters('exhibitor-tls', false)
   })
@@ -102,5 +105,18 @@ describe('on hardened nodes', unless(labUnavailable({ s3: false })), () => {
     )
 
     expect(await advice()).not.toContain('systemctl restart')
+  })
+
+  test('in strict security mode, init and check say that it is not supported', async () => {
+    for (const master of mastersOf(lab)) {
+      await onNode(lab, master, `echo '{"security": "strict"}' >/opt/mesosphere/etc/bootstrap-config.json`)
+      await lab.fault('unauthorized', master)
+    }
+
+    for (const args of [init(join(folder, 'strict.yaml')), ['check']]) {
+      const { exit, stdout, stderr } = await operator.dcosctl(args)
+      expect(exit).not.toBe(0)
+      expect((stdout + stderr).replaceAll(/[\s›]+/g, ' ')).toContain('strict security mode of DC/OS Enterprise')
+    }
   })
 })

@@ -1,9 +1,10 @@
 // @module-tag soak
 // A cluster whose ZooKeeper has only logs so far, as 3.4.14 has for its first 50,000 transactions: every way to back it up, and back.
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { must } from '../lab/command.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { unless } from '../needs.ts'
@@ -11,6 +12,7 @@ import { mastersOf, onNode } from './lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from './operator.ts'
 
 const snapshots = '/var/lib/dcos/exhibitor/zookeeper/snapshot/version-2/snapshot.*'
+const logs = '/var/lib/dcos/exhibitor/zookeeper/transactions/version-2'
 
 describe('a young cluster', unless(labUnavailable({ s3: false })), () => {
   let root = ''
@@ -23,15 +25,29 @@ describe('a young cluster', unless(labUnavailable({ s3: false })), () => {
     lab = await labUp({ dir: join(root, 'lab'), masters: 3, agents: 1, s3: false })
     operator = operatorOf(lab, { file: { store: { directory: join(root, 'store') } } })
     await untilWell(operator)
+    await removeSnapshots()
     await znodes('create /kept one create /kept/below two')
-    // A master that joined too late for a diff has one, and so has every master of 3.8.
-    for (const master of mastersOf(lab)) await onNode(lab, master, `rm -f ${snapshots}`)
   })
   afterAll(async () => {
     await operator?.close()
     await lab?.down()
     rmSync(root, { recursive: true, force: true })
   })
+
+  /** A master that joined late has a snapshot in place of the first transactions. It gets another one's logs instead. */
+  async function removeSnapshots(): Promise<void> {
+    const logsOf = (master: string) => join(lab.node(master).disk, logs)
+    const isEarly = (master: string) => existsSync(join(logsOf(master), 'log.100000001'))
+    const early = mastersOf(lab).find(isEarly)
+    if (early === undefined) throw new Error('no master has the first log')
+    for (const master of mastersOf(lab).filter(each => !isEarly(each))) {
+      await onNode(lab, master, `systemctl stop dcos-exhibitor; rm -rf ${logs} ${snapshots}`)
+      await must(['cp', '-a', logsOf(early), logsOf(master)], { seconds: 30 })
+      await onNode(lab, master, 'systemctl start dcos-exhibitor')
+      await untilWell(operator)
+    }
+    for (const master of mastersOf(lab)) await onNode(lab, master, `rm -f ${snapshots}`)
+  }
 
   const znodes = (changes: string) =>
     onNode(
@@ -53,10 +69,10 @@ describe('a young cluster', unless(labUnavailable({ s3: false })), () => {
     expect(drilled).not.toMatch(/^(ZooKeeper|The replicated logs) .*can/m)
   }
 
-  test.each([[], ['--way', 'stopped']])(
-    'is backed up, and a real ZooKeeper serves every znode of the copy',
-    async (...way) => {
-      await good('backup', ...way)
+  test.each(['backup', 'backup --way stopped'])(
+    'is copied by `%s`, and a real ZooKeeper serves every znode of the copy',
+    async command => {
+      await good(...command.split(' '))
 
       await everythingIsBack()
       expect(await good('backup', 'diff', 'latest', 'live')).toMatch(/ZooKeeper: .*: no difference/)
@@ -68,9 +84,10 @@ describe('a young cluster', unless(labUnavailable({ s3: false })), () => {
     for (const master of others) await onNode(lab, master, 'systemctl stop dcos-exhibitor')
     await until('the last server is alone', 30, async () => (await operator.dcosctl(['check'])).exit !== 0)
 
-    await good('backup')
+    const taken = await operator.dcosctl(['backup'])
 
     for (const master of others) await onNode(lab, master, 'systemctl start dcos-exhibitor')
+    expect(taken).toMatchObject({ exit: 0, stderr: expect.stringMatching(/is incomplete.*no\s+quorum/s) })
     await untilWell(operator)
     await everythingIsBack()
   })
