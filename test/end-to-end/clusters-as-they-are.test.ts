@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { bestMesos } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
 import { createJob, deleteJob, jobsNow } from './lab-apps.ts'
 import { leadersOf, mastersOf, onNode } from './lab-cluster.ts'
@@ -14,14 +15,14 @@ import { type Operator, operatorOf, untilWell } from './operator.ts'
 const masterFolder = '/data/mesos-master'
 const agentFolder = '/data/mesos-agent'
 
-describe('a cluster with settings of its own', unless(labUnavailable({ s3: false })), () => {
+describe(`a cluster with ${bestMesos()} Mesos and settings of its own`, unless(labUnavailable({ s3: false })), () => {
   let folder = ''
   let lab: Lab
   let operator: Operator
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'dcosctl-settings-'))
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, s3: false })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, s3: false, mesos: bestMesos() })
     operator = operatorOf(lab)
     await untilWell(operator)
     const move = (unit: string, from: string, to: string, file: string) =>
@@ -31,6 +32,9 @@ describe('a cluster with settings of its own', unless(labUnavailable({ s3: false
       'a2',
       move('dcos-mesos-slave', '/var/lib/mesos/slave', agentFolder, '/var/lib/dcos/mesos-slave-common'),
     )
+    // Mesos' links to the latest agent and containers are absolute.
+    const relink = 'ln -sfn "$(dirname "$0")/$(basename "$(readlink "$0")")" "$0"'
+    await onNode(lab, 'a2', `find ${agentFolder} -name latest -type l -exec sh -c '${relink}' {} ';'`)
     const settings = '/etc/mesosphere/mesos/master.env'
     const moveMaster = move('dcos-mesos-master', '/var/lib/dcos/mesos/master', masterFolder, settings)
     await Promise.all(mastersOf(lab).map(node => onNode(lab, node, moveMaster)))
@@ -72,6 +76,17 @@ describe('a cluster with settings of its own', unless(labUnavailable({ s3: false
     expect([...(await jobsNow(lab)).keys()]).toEqual(['clean-up', 'first', 'last', 'nightly.report'])
   })
 
+  test('a mirror of the apps says which groups it leaves empty', async () => {
+    const app = JSON.stringify({ id: '/later/app', cmd: 'sleep 1000', cpus: 0.1, mem: 32, instances: 0 })
+    const url = `http://${lab.node('m1').address}:8080/v2/apps/later/app`
+    await onNode(lab, 'm1', `curl -fsS -X PUT -H 'Content-Type: application/json' -d '${app}' ${url}`)
+    await untilWell(operator)
+
+    const { stdout } = await operator.dcosctl(['restore', 'latest', '--only', 'marathon', '--how', 'mirror', '--plan'])
+
+    expect(stdout).toContain('emptied, not deleted: /later.')
+  })
+
   test('an agent without a check runner, as in DC/OS 1.10, is restarted', async () => {
     await onNode(lab, 'a1', 'rm /opt/mesosphere/bin/dcos-check-runner')
 
@@ -98,5 +113,22 @@ describe('a cluster with settings of its own', unless(labUnavailable({ s3: false
     expect(said(checked.stdout + checked.stderr)).toContain(remedy)
     await onNode(lab, 'a2', remedy)
     await until('all agents are active', 60, async () => (await operator.dcosctl(['check'])).exit === 0, 1000)
+  })
+
+  test('an agent that does not start with other attributes is named, with the file to change', async () => {
+    const file = '/var/lib/dcos/mesos-slave-common'
+    const check = async () => {
+      const { stdout, stderr } = await operator.dcosctl(['check', 'agents-registered'])
+      return (stdout + stderr).replaceAll(/\s+/g, ' ')
+    }
+
+    await onNode(lab, 'a1', `sed -i s/os:linux/os:other/ ${file}; systemctl restart dcos-mesos-slave`)
+
+    await expect
+      .poll(check, { timeout: 60_000 })
+      .toContain('a1 does not start: its attributes or resources were changed')
+    expect(await check()).toContain(file)
+    await onNode(lab, 'a1', `sed -i s/os:other/os:linux/ ${file}`)
+    await untilWell(operator)
   })
 })

@@ -122,3 +122,7 @@ export async function appsOf(lab: Lab): Promise<z.output<typeof apps>['apps']> {
   const byId = (a: { id: string }, b: { id: string }) => a.id.localeCompare(b.id)
   return found.map(app => ({ ...app, tasks: app.tasks.toSorted(byId) })).toSorted(byId)
 }
+
+/** The pids of an agent's tasks. Only those of real Mesos are processes. */
+export const taskProcessesOn = async (lab: Lab, agent: string): Promise<readonly string[]> =>
+  (await onNode(lab, agent, 'pgrep -xf "sleep infinity" || true')).split('\n').slice(0, -1)

@@ -8,7 +8,7 @@ import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
-import { agentsOf, appsOf, mastersOf, onNode, swapTakes, versionOn } from './lab-cluster.ts'
+import { agentsOf, appsOf, mastersOf, onNode, swapTakes, taskProcessesOn, versionOn } from './lab-cluster.ts'
 import { type Operator, operatorOf, untilWell } from './operator.ts'
 
 describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
@@ -83,10 +83,7 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     await expect.poll(() => appsOf(lab), { timeout: 60_000, interval: 1000 }).toEqual(before)
   })
 
-  const taskProcesses = async () => {
-    const ofAgents = agentsOf(lab).map(agent => onNode(lab, agent, 'pgrep -xf "sleep infinity" || true'))
-    return (await Promise.all(ofAgents)).flatMap(pids => pids.split('\n').slice(0, -1))
-  }
+  const taskProcesses = async () => (await Promise.all(agentsOf(lab).map(agent => taskProcessesOn(lab, agent)))).flat()
   let processesBefore: readonly string[] = []
 
   test('a master and an agent are restarted', async () => {
