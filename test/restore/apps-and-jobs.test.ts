@@ -148,7 +148,7 @@ describe('Metronome', () => {
     const { plan } = await setUp({ 'marathon/groups.json': groups })
 
     await expect(plan({ only })).rejects.toThrow(
-      /contains no metronome\/jobs.json \(not included: etcd: DC\/OS 2.0 has none\)/,
+      /contains no metronome\/jobs.json \(not included: etcd: this cluster has none\)/,
     )
   })
 })
