@@ -7,6 +7,7 @@ import type { ClusterFile } from '../config/schema.ts'
 import { openSigning, type Signing } from '../config/signing.ts'
 import { stateFolder } from '../engine/runs.ts'
 import { toStderr } from '../output/terminal.ts'
+import { waitingFor } from '../output/waiting.ts'
 import type { Store } from '../store/store.ts'
 
 export interface ConfigFlag {
@@ -30,12 +31,28 @@ export async function openStore({ store }: Pick<ClusterFile, 'store'>): Promise<
   }
   if ('directory' in store) {
     const { directoryStore } = await import('../store/directory.ts')
-    return directoryStore(store.directory)
+    return sayingWaits(directoryStore(store.directory))
   }
   const { s3Store } = await import('../store/s3.ts')
   const { serverSide, ...options } = store.s3
-  return s3Store({ ...options, ...(serverSide ? { serverSide: serverSideOf(serverSide) } : {}) }, () => new Date())
+  const opening = s3Store({ ...options, ...(serverSide ? { serverSide: serverSideOf(serverSide) } : {}) }, () => new Date())
+  return sayingWaits(await waitingFor('the bucket', options.bucket, opening))
 }
+
+/** Only runs write, and they show their own progress. */
+const sayingWaits = (store: Store): Store => ({
+  ...store,
+  get: (key, range) => waitingFor('the store', store.where, store.get(key, range)),
+  async *list(prefix) {
+    const listed = Promise.withResolvers<void>()
+    void waitingFor('the store', store.where, listed.promise)
+    try {
+      yield* store.list(prefix)
+    } finally {
+      listed.resolve()
+    }
+  },
+})
 
 const serverSideOf = (asked: 'AES256' | { readonly kmsKey: string }) =>
   asked === 'AES256' ? ({ kind: 'AES256' } as const) : ({ kind: 'aws:kms', keyId: asked.kmsKey } as const)
