@@ -193,11 +193,11 @@ function preview(all: readonly ComparedApp[], how: DeployAppsOptions['how'], ori
     ...(how === 'merge' ? [] : differs.map(changed)),
     how === 'merge' &&
       differs.length > 0 &&
-      `Different from ${origin}, not changed (--how overwrite would): ${listSome(differs.map(app => `${app.id} (${fieldsOf(app)})`))}.`,
+      `Different from ${origin}, and kept (--how overwrite would undo that): ${listSome(differs.map(app => `${app.id} (${fieldsOf(app)})`))}.`,
     removed.length > 0 &&
       `Will delete, with all tasks: ${listSome(removed.map(app => `${app.id} (${counted(app.instancesNow, 'instance')})`))}.`,
     surplus.length > removed.length &&
-      `Not in ${origin}, not deleted (--how mirror would): ${listSome(surplus.map(({ id }) => id))}.`,
+      `Not in ${origin}, and kept (--how mirror would delete them): ${listSome(surplus.map(({ id }) => id))}.`,
     same.length > 0 && `Same as in ${origin}: ${listSome(same.map(({ id }) => id))}.`,
     `Instances: ${sum(all, 'instancesNow')} now, ${afterwards} afterwards.`,
     ...put.flatMap(app => (app.needs.length > 0 ? [`${app.id} needs ${app.needs.join('; ')}.`] : [])),

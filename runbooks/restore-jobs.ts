@@ -73,10 +73,13 @@ function preview(
     put.length + removed.length === 0 && 'There is nothing to do.',
     line('Will create', ids(of('missing'))),
     line(
-      how === 'merge' ? 'Different from the backup, not changed (--how overwrite would)' : 'Will update',
+      how === 'merge' ? 'Different from the backup, and kept (--how overwrite would undo that)' : 'Will update',
       listSome(differs),
     ),
-    line(how === 'mirror' ? 'Will delete' : 'Not in the backup, not deleted (--how mirror would)', ids(of('surplus'))),
+    line(
+      how === 'mirror' ? 'Will delete' : 'Not in the backup, and kept (--how mirror would delete them)',
+      ids(of('surplus')),
+    ),
     line('Same as in the backup', ids(of('same'))),
     line('Will run on schedule again', ids(scheduled)),
     put.length > 0 && 'Jobs that are running now are not interrupted. The history of runs is not restored.',

@@ -36,7 +36,9 @@ export default class RunAbandon extends BaseCommand {
         return this.report(reportRun(await abandonRun(world, await runToEnd(world, args.run), flags.reason)))
       const run = lostRun(args.run)
       await releaseLostRun(world, run)
-      this.answer(`The lock of run ${run} is released. Check the cluster:  dcosctl check`)
+      this.answer(
+        `The lock of run ${run} is released. Check the cluster:  dcosctl check\nSee what the run has changed:  dcosctl backup diff latest`,
+      )
       return { run, status: 'released' as const, reason: flags.reason }
     })
   }

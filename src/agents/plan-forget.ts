@@ -5,7 +5,6 @@ import { forgetAgent } from '../../runbooks/forget-agent.ts'
 import { type DcosctlError, refused } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import { patienceOf } from '../config/time-limits.ts'
-import { logOf } from '../dcos/units.ts'
 import { marksGoneSince } from '../mesos/mark-gone.ts'
 import { isOlder, masterVersion } from '../mesos/master.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -59,7 +58,7 @@ function refusal(id: string, fate: AgentFate, lost: readonly UnreachableAgent[])
   if (fate.is === 'alive')
     return refused(
       `${id} can't be removed: ${fate.why}. Mesos would kill its tasks.`,
-      `if it is not active, check the agent:  ${logOf('agent')}`,
+      `if it is not active, find the cause:  dcosctl status`,
     )
   return refused(
     `Mesos has no unreachable agent ${id}.`,

@@ -30,6 +30,8 @@ function latestVerification(verified: SeenRecord | undefined): string | undefine
   return highest && `${highest.level} ${highest.at.slice(0, 10)}${who}`
 }
 
+const twoDays = 2 * 24 * 3600 * 1000
+
 const bytesOf = ({ objects }: Manifest): number => objects.reduce((sum, { bytes }) => sum + bytes, 0)
 
 /** `running`: the masters' DC/OS versions, empty if none answers. */
@@ -53,6 +55,9 @@ export function backupTable(
     rows.length > 0
       ? [table(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)]
       : [archived.length > 0 ? 'No backup can be read.' : 'There are no backups.']
+  const newest = whole.at(-1)?.finished
+  if (newest !== undefined && now.getTime() - Date.parse(newest) > twoDays)
+    lines.push(`No backup for ${ageOf(newest, now, 1)}. See why:  dcosctl backup schedule show`)
   lines.push(...whole.flatMap(sayGaps).flatMap(gap => wrap(gap, textColumns, '  ')))
   lines.push(...limitLines(whole, running), ...signerLines(examined))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)

@@ -32,6 +32,6 @@ export const noDeployments: Ask<'no-deployments'> = async (_check, world) => {
     well: false,
     saw: `${found.length} running${reasons || (apps.length > 0 ? `, for ${listSome(apps)}` : '')}`,
     wanted,
-    remedy: `wait for the deployment, or stop it:  dcos marathon deployment stop ${quoteIfNeeded((waiting[0] ?? found[0])?.id ?? 'ID')}`,
+    remedy: `wait for the deployment, or roll it back:  dcosctl apps cancel ${quoteIfNeeded((waiting[0] ?? found[0])?.id ?? 'ID')}`,
   }
 }

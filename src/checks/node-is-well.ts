@@ -1,6 +1,6 @@
 // Checks a node after its upgrade: version, packages, Mesos, and DC/OS' own checks.
 import { checkRunnerScript, failedChecks, hasChecks } from '../dcos/check-runner.ts'
-import { restartOn, units } from '../dcos/units.ts'
+import { asRootOn, restartOn, units } from '../dcos/units.ts'
 import { askNode } from '../survey/node.ts'
 import type { Ask } from './checker.ts'
 
@@ -25,7 +25,7 @@ export const nodeIsWell: Ask<'node-is-well'> = async ({ node, role, version, pac
   }
   const remedy = isDown
     ? restartOn(node, unit)
-    : `on ${node}, look for the reason:  sudo journalctl -n 30 -b -p warning`
+    : `look for the reason:  ${asRootOn([node], 'journalctl -n 30 -b -p warning')}`
   return wrong.length === 0
     ? { well: true, saw: `DC/OS ${version}, ${passed}`, wanted }
     : { well: false, saw: wrong.join('; '), wanted, remedy }

@@ -1,5 +1,5 @@
 // Checks that the registry's log has recovered (VOTING) on each master.
-import { logOf } from '../dcos/units.ts'
+import { asRootOn, logOf } from '../dcos/units.ts'
 import { mastersWithLostLogs, restoreAllLogs, sayLostLogs } from '../survey/lost-logs.ts'
 import { healthOf } from '../survey/master-health.ts'
 import type { Ask } from './checker.ts'
@@ -17,7 +17,7 @@ export const registrarRecovered: Ask<'registrar-recovered'> = async ({ masters }
     {
       well: `recovered on ${count(masters, 'master')}`,
       wanted,
-      remedy: node => `on ${node}, see why, and don't restart other masters:  sudo ${logOf('mesosMaster')} -n 20`,
+      remedy: node => `see why, and don't restart other masters:  ${asRootOn([node], `${logOf('mesosMaster')} -n 20`)}`,
     },
     async node => {
       const { recovered } = await healthOf(world, node)

@@ -13,7 +13,6 @@ ${mesosFolderFunction}
 latest=$(mesosFolder agent)/meta/slaves/latest
 say latest "$latest"
 say id "$(basename "$(readlink "$latest")")"
-for unit in ${units.agent} ${units.publicAgent}; do [ ! -e "/etc/systemd/system/$unit.service" ] || say unit "$unit"; done
 say changed "$(timeout 10 journalctl --quiet --no-pager --output=cat --since='2 minutes ago' -u ${units.agent} -u ${units.publicAgent} 2>/dev/null |
   grep -c -e 'Incompatible agent info detected' -e 'Configuration change not permitted')"
 `
@@ -22,17 +21,16 @@ export interface AgentOnDisk {
   readonly id: string | undefined
   /** Whether it ended because its attributes or resources were changed. */
   readonly isChanged: boolean
-  /** What lets it join with a new id. */
-  readonly asNew: string
+  /** Without this link it joins with a new id. systemd starts it again by itself. */
+  readonly latest: string
 }
 
 export function readAgentOnDisk(output: string): AgentOnDisk {
   const { value } = readSaid(output)
-  const [latest, unit] = [value('latest') ?? '', value('unit') ?? units.agent]
   return {
     id: value('id'),
     isChanged: Number(value('changed') ?? 0) > 0,
-    asNew: `sudo rm ${latest} && sudo systemctl restart ${unit}`,
+    latest: value('latest') ?? '',
   }
 }
 

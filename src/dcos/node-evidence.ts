@@ -57,7 +57,12 @@ for each in $wanted; do
   echo "unit $unit="$shown
   for status in $frozen; do grep -qs "/$unit.service" "\${status%/*}/cgroup" && echo "frozen $unit=yes"; done
   grep -qs ":\${each#*:} 0*:0000 0A" /proc/net/tcp /proc/net/tcp6 && continue
-  log=$(timeout 3 journalctl --quiet --no-pager --output=cat --reverse --since='3 minutes ago' -u "$unit" 2>/dev/null | head -n 1000)
+  # What an earlier Exhibitor has logged may be repaired by now.
+  ago=180
+  case $unit$shown in ${units.zookeeper}*SubState=running* | ${units.zookeeper}*SubState=start-post*)
+    ago=$(echo "$shown" | awk -F = -v up="$up" '/^ExecMainStart/ { ago = int(up - $2 / 1e6) + 1; if (ago > 0 && ago < 180) print ago }') ;;
+  esac
+  log=$(timeout 3 journalctl --quiet --no-pager --output=cat --reverse --since="\${ago:-180} seconds ago" -u "$unit" 2>/dev/null | head -n 1000)
   for pattern in ${telling.map(pattern => `'${pattern}'`).join(' ')}; do
     line=$(printf '%s\\n' "$log" | grep -v -e '^[[:space:]]' -e '^Failed to start' | grep -E -m 1 "$pattern") && say "log $unit" "$line" && break
   done

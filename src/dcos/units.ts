@@ -25,7 +25,7 @@ export const logsOf = (unit: Unit, ...nodes: readonly string[]): string =>
 
 /** Shows the reason first: a restart often helps, and would push it out of sight. */
 export const restartOn = (node: string, unit: Unit): string =>
-  `on ${node}, see why ${units[unit]} is down, and restart it:  sudo ${logOf(unit)} -n 20; sudo systemctl restart ${units[unit]}`
+  `see why ${units[unit]} is down on ${node}, and restart it:  ${asRootOn([node], `'${logOf(unit)} -n 20; systemctl restart --no-block ${units[unit]}'`)}`
 
 export const whyNoMarathon = `see why Marathon does not start:  ${logsOf('marathon')}`
 

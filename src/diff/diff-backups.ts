@@ -10,11 +10,13 @@ import { diffStates, type ZnodeDifference } from '../formats/zookeeper/diff-stat
 import { isInSubtree } from '../inspect/subtree.ts'
 import { writeLines } from '../inspect/write-lines.ts'
 import { progressLine } from '../output/progress-line.ts'
+import { toStderr } from '../output/terminal.ts'
 import type { World } from '../world/world.ts'
 import { diffText } from './diff-text.ts'
 import { type DiffSource, type OpenedSnapshot, openSnapshot } from './opened-snapshot.ts'
 import { diffResources, notCompared, type ResourceChange } from './resources.ts'
 import { backupSource, liveSource } from './sources.ts'
+import { sayWhatNext } from './what-next.ts'
 import { ZnodeSummary } from './znode-summary.ts'
 
 export interface DiffFlags {
@@ -43,7 +45,7 @@ export async function diffBackups(
   const line = progressLine(process.stderr)
   const differ = await withScratchFolder(roomFor([before, after]), async folder => {
     const sides = await openBoth([before, after], folder, line.show).finally(() => line.close())
-    return flags.json ? writeJson(sides, flags, out) : writeText(sides, flags, out)
+    return flags.json ? writeJson(sides, flags, out) : writeText(world, sides, flags, out)
   })
   if (!differ || !flags.exitCode) return undefined
   return new DcosctlError('CHECK_FAILED', {
@@ -86,11 +88,15 @@ async function* znodeDifferences([before, after]: Sides, path: string | undefine
 const resourceChanges = ([before, after]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
   path === undefined ? diffResources(before.resources, after.resources) : []
 
-async function writeText(sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
+async function writeText(world: World, sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
   const { all, stat, path } = flags
   const [before, after] = sides
   const summary = new ZnodeSummary({ path, stat, keep: all ? Number.POSITIVE_INFINITY : firstNames })
-  for await (const difference of znodeDifferences(sides, path)) summary.add(difference)
+  const deleted = new Set<string>()
+  for await (const difference of znodeDifferences(sides, path)) {
+    const isLost = summary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
+    if (isLost && deleted.size < firstNames) deleted.add(difference.path.split('/', 2).join('/'))
+  }
   const changes = resourceChanges(sides, flags)
   const text = diffText({
     before,
@@ -103,6 +109,9 @@ async function writeText(sides: Sides, flags: DiffFlags, out: Writable): Promise
     mostResources: all ? Number.POSITIVE_INFINITY : firstResources,
   })
   await writeLines([text], out)
+  const isWithCluster = after.name === live && before.name !== live
+  const hint = isWithCluster && !flags.exitCode && (await sayWhatNext(world, before.name, { deleted, changes }, flags))
+  if (hint) toStderr(`\n${hint}\n`)
   return changes.length + summary.groups.length > 0
 }
 

@@ -1,4 +1,5 @@
 // Asks the same thing again and again. A slow answer holds up nobody, and the last one is kept with its time.
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { because } from '../base/errors.ts'
 import {
@@ -10,6 +11,7 @@ import {
   TimeLimitPassed,
   Unreachable,
 } from '../ssh/errors.ts'
+import { StoreError } from '../store/store.ts'
 import { provesDown } from '../survey/outage.ts'
 import { WaitsForQuorum, ZooKeeperDown } from '../survey/zookeeper-server.ts'
 import type { Answer } from './cluster-status.ts'
@@ -77,6 +79,7 @@ export async function answerTo<T>(question: () => Promise<T>): Promise<Answer<T>
     return {
       trouble: because(error),
       ...(provesDown(error) && { isDown: true }),
+      ...(error instanceof StoreError && error.remedy !== undefined && { remedy: error.remedy }),
       ...(lacksQuorum && { lacksQuorum }),
       ...((error instanceof TimeLimitPassed || (error instanceof ZooKeeperDown && !lacksQuorum)) && { isSilent: true }),
       ...(error instanceof NodeError && loginErrors.some(kind => error instanceof kind) && { noLogin: error.next }),

@@ -7,6 +7,7 @@ import { textColumns, wrap } from '../plan/wrap.ts'
 import { factsOf, installedFor } from '../schedule/installed.ts'
 import { problemsOf } from '../schedule/show.ts'
 import type { Manifest } from '../store/manifest.ts'
+import { shrinking, shrunkSince, znodesIn } from '../store/shrunk.ts'
 import { newestBackup } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
 
@@ -20,7 +21,10 @@ export interface BackupStatus {
     readonly limits: readonly string[]
     /** Whether a new backup would have no such limits. During an upgrade it would have more. */
     readonly isOutdated: boolean
+    readonly znodes?: number | undefined
   } | null
+  /** If the newest has far less in it than the one before. */
+  readonly shrunk?: { readonly before: string; readonly says: string } | undefined
   /** The number of apps in the newest backup, preferably a good one. */
   readonly apps: { readonly backup: string; readonly count: number } | null
   /** Newer backups that don't count, and why. */
@@ -34,12 +38,24 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
   const apps = appsIn(newest ?? passedOver.find(({ manifest }) => manifest)?.manifest)
   if (!newest) return { newest: null, apps, passedOver: others }
   const { backup, finished, host } = newest
-  const running = await versions
+  const [running, shrunk] = await Promise.all([versions, shrinkingOf(world, newest)])
   const limits = sayLimits(
     everyRestorable(newest, running).filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
   )
   const isOutdated = limits.length > 0 && running.length === 1
-  return { newest: { backup, finished, host, limits, isOutdated }, apps, passedOver: others }
+  return {
+    newest: { backup, finished, host, limits, isOutdated, znodes: znodesIn(newest) },
+    shrunk,
+    apps,
+    passedOver: others,
+  }
+}
+
+async function shrinkingOf(world: World, newest: Manifest): Promise<BackupStatus['shrunk']> {
+  const notBefore = { brief: 'not before', why: `it is not older than ${newest.backup}` }
+  const { newest: before } = await newestBackup(world, ({ backup }) => (backup < newest.backup ? undefined : notBefore))
+  const [says] = before ? shrunkSince(before, newest, world.file.checks.limits[shrinking.id]) : []
+  return before && says ? { before: before.backup, says } : undefined
 }
 
 function appsIn(manifest: Manifest | undefined): BackupStatus['apps'] {

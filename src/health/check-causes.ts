@@ -1,5 +1,7 @@
 // Looks for the causes of what `dcosctl check` finds, and marks each failed check with its cause.
+
 import type { World } from '../world/world.ts'
+import { deploymentStuck } from './causes/apps.ts'
 import { unexplained } from './causes/diagnose.ts'
 import { fullDiskCauses } from './causes/hosts.ts'
 import type { CheckResult } from './check.ts'
@@ -51,6 +53,8 @@ export async function withCauses(
 }
 
 function causeOf({ id, healthy }: CheckResult, causes: readonly Cause[]): Pick<CheckResult, 'cause'> {
-  const found = causes.find(({ explains }) => explains.some(symptom => sees[id]?.includes(symptom.replace(/:.*/, ''))))
+  const stuck = id === 'no-deployments' ? causes.find(cause => cause.id === deploymentStuck.id) : undefined
+  const found =
+    stuck ?? causes.find(({ explains }) => explains.some(symptom => sees[id]?.includes(symptom.replace(/:.*/, ''))))
   return found && !healthy ? { cause: found.id } : {}
 }

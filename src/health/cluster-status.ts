@@ -1,4 +1,5 @@
 // What `dcosctl status` knows of a cluster.
+
 import type { AgentStanding } from '../cluster/agent-standing.ts'
 import type { Leads } from '../cluster/facts.ts'
 import type { MasterHealth } from '../mesos/master.ts'
@@ -6,6 +7,7 @@ import type { NodeName } from '../plan/types.ts'
 import type { RefusedAgent } from '../survey/refused-agents.ts'
 import type { UnreachableAgent } from '../survey/unreachable-agents.ts'
 import type { BackupStatus, Nightly } from './backup-status.ts'
+import type { StuckDeployment } from './stuck-deployments.ts'
 
 /** What was asked, or why it is not known now, with what was known before. */
 export type Answer<T> =
@@ -14,6 +16,7 @@ export type Answer<T> =
       readonly trouble: string
       /** That is sure. Otherwise it may be well, and only nobody can ask it. */
       readonly isDown?: true
+      readonly remedy?: string
       /** It may still come. */
       readonly isPending?: true
       /** The service took the question, and gave no answer. */
@@ -42,6 +45,8 @@ export interface MasterRow {
 export interface Agents {
   readonly active: number
   readonly inactive: readonly NodeName[]
+  /** Of those, the ones that are active under another id. */
+  readonly twice?: readonly NodeName[]
   /** Drained or deactivated by somebody. */
   readonly deactivated: readonly { readonly name: NodeName; readonly standing: AgentStanding }[]
   /** Those that Mesos has given up, and the ids of agents whose disk was wiped. */
@@ -62,6 +67,7 @@ export interface Apps {
   readonly unhealthy: readonly string[]
   /** Deployments in progress, and the apps and pods that they change. */
   readonly deploying: { readonly deployments: number; readonly apps: readonly string[] }
+  readonly stuck?: readonly StuckDeployment[]
 }
 
 /** How many checks there are, and what those saw that failed or got no answer. */

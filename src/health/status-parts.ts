@@ -1,9 +1,10 @@
 // The parts of `dcosctl status` that concern the whole cluster, each asked by itself.
+
 import { type AgentStanding, isDeactivated } from '../cluster/agent-standing.ts'
 import { compareNames } from '../cluster/ranks.ts'
 import { readRun, runsFolder } from '../engine/runs.ts'
-import { lockAdvice, workstationFor } from '../lock/advice.ts'
-import { type LockHeld, lockHeld, sayLock } from '../lock/held.ts'
+import { isUndoing, lockAdvice, workstationFor } from '../lock/advice.ts'
+import { type LockHeld, lockHeld, sayLock, sayWork } from '../lock/held.ts'
 import { readLockAtOnce } from '../lock/session.ts'
 import { apps, deployments } from '../marathon/marathon.ts'
 import { sayHowFar } from '../output/how-far.ts'
@@ -11,11 +12,14 @@ import { progressHere } from '../runs/local-progress.ts'
 import { nextWhenPaused } from '../runs/outcome.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
 import { discoverAgents, readAgents } from '../survey/mesos-leader.ts'
+import { lastBackupBefore } from '../survey/newest-backup.ts'
 import { absentAgents, refusedAgents } from '../survey/refused-agents.ts'
 import { unreachableAgents } from '../survey/unreachable-agents.ts'
+import { serverCounters } from '../survey/zookeeper-server.ts'
 import { masterNames, serviceOn, type World } from '../world/world.ts'
 import { sayMoment } from './causes/cause.ts'
 import type { Agents, Apps, Cause } from './cluster-status.ts'
+import { stuckDeployments } from './stuck-deployments.ts'
 
 export async function agentsOf(world: World): Promise<Agents> {
   const agents = await discoverAgents(world)
@@ -31,9 +35,11 @@ export async function agentsOf(world: World): Promise<Agents> {
   // Of one that is away, Mesos knows no version, and that it is away is said already.
   const known = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
   const versions = Map.groupBy(known, ({ version }) => version ?? 'unknown')
+  const active = new Set(of('active'))
   return {
     active: of('active').length,
     inactive: of('not active'),
+    twice: of('not active').filter(name => active.has(name)),
     unreachable,
     refused: refusals.map(({ why }) => why),
     refusals,
@@ -54,12 +60,17 @@ export async function appsOf(world: World): Promise<Apps> {
     all: found.length - pods,
     pods,
     unhealthy: unhealthy.map(({ id }) => id).toSorted(),
+    stuck: await stuckDeployments(world, underWay),
     deploying: {
       deployments: underWay.length,
       apps: [...new Set(underWay.flatMap(each => [...each.affectedApps, ...each.affectedPods]))].toSorted(),
     },
   }
 }
+
+export const znodesNow = async (world: World): Promise<number | undefined> =>
+  Number((await firstThatAnswers(masterNames(world), node => serverCounters(world, node))).get('zk_znode_count')) ||
+  undefined
 
 /** Who holds the lock; where the run is from this workstation, also how far it is. */
 export async function lockOf(world: World) {
@@ -69,14 +80,15 @@ export async function lockOf(world: World) {
   const progress = await progressHere(name, lock.run)
   return {
     says: [sayLock(lock), progress ?? []].flat().join('. '),
-    run: await runOf(name, lock),
+    run: await runOf(world, lock),
   }
 }
 
 /** Its run as a cause. For one that paused here, the same reason and advice as when it paused. */
-async function runOf(cluster: string, lock: LockHeld): Promise<Pick<Cause, 'says' | 'next'>> {
-  const { runbook, who, since, driver } = lock
-  const which = `The ${runbook} that ${who.user}@${who.host} began at ${sayMoment(since)}`
+async function runOf(world: World, lock: LockHeld): Promise<Pick<Cause, 'says' | 'next'>> {
+  const { who, since, driver, restores } = lock
+  const cluster = world.file.cluster.name
+  const which = `The ${sayWork(lock)} that ${who.user}@${who.host} began at ${sayMoment(since)}`
   if (driver)
     return { says: `${which} is running.`, next: ['wait until it pauses or ends, then look again:  dcosctl status'] }
   const listed = await readRun(runsFolder(process.env, cluster), lock.run)
@@ -86,5 +98,7 @@ async function runOf(cluster: string, lock: LockHeld): Promise<Pick<Cause, 'says
     return { says, next: nextWhenPaused(stop, listed.state) }
   }
   const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
-  return { says, next: lockAdvice(lock, undefined, workstationFor(cluster, lock.run)) }
+  const good = isUndoing(restores) ? await lastBackupBefore(world, since) : undefined
+  const next = lockAdvice(lock, undefined, workstationFor(cluster, lock.run), good)
+  return { says: good === undefined ? says : `${says} The last backup before it is ${good}.`, next }
 }

@@ -4,6 +4,7 @@ import { hostname } from 'node:os'
 import { Failed } from '../base/errors.ts'
 import { marathonRuns } from '../marathon/marathon.ts'
 import { hasLostMajority, type MasterHealth } from '../mesos/master.ts'
+import { lastBackupPath, readLastBackup } from '../schedule/nightly/record.ts'
 import { askMarathonLeader, leadsOf } from '../survey/leaders.ts'
 import { mastersWithLostLogs } from '../survey/lost-logs.ts'
 import { healthOf } from '../survey/master-health.ts'
@@ -26,7 +27,7 @@ import {
   knownNow,
   type MasterRow,
 } from './cluster-status.ts'
-import { agentsOf, appsOf, lockOf } from './status-parts.ts'
+import { agentsOf, appsOf, lockOf, znodesNow } from './status-parts.ts'
 
 export const statusOfCluster = (world: World, now = new Date()): Promise<ClusterStatus> => oneLook(world, now).whole
 
@@ -72,6 +73,8 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
         lookAtAgents(world, knownNow(await agents), knownNow(await apps)),
       longTime,
     ),
+    znodes: asking(() => znodesNow(world), someTime),
+    lastTry: asking(async () => (await readLastBackup(lastBackupPath(process.env, cluster.name), cluster.id))?.ended),
     lostLogs: asking(() => mastersWithLostLogs(world)),
     agents: asking(() => agentsOf(world)),
     apps: asking(() => appsOf(world)),
@@ -87,7 +90,9 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
       [...new Set(all.flatMap(({ version }) => knownNow(version) ?? []))].filter(isKnown).toSorted(),
     )
     const [agents, apps] = [ask.agents(now), ask.apps(now)]
-    const [lostLogs, lock, backup, nightly, onAgents, ...onMasters] = await Promise.all([
+    const [znodes, lastTry, lostLogs, lock, backup, nightly, onAgents, ...onMasters] = await Promise.all([
+      ask.znodes(now).then(knownNow),
+      ask.lastTry(now).then(knownNow),
       ask.lostLogs(now),
       ask.lock(now),
       ask.backup(now, versions),
@@ -106,7 +111,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
       lock: saidOf(lock, held => held?.says ?? null),
     }
     const nodes = new Map([...onMasters, ...(knownNow(onAgents) ?? [])])
-    const causes = diagnose({ ...answers, nodes, run: knownNow(lock)?.run, here, now })
+    const causes = diagnose({ ...answers, nodes, znodes, lastTry, run: knownNow(lock)?.run, here, now })
     return { ...answers, causes, next: remediesOf(causes) }
   }
 }

@@ -17,7 +17,7 @@ import { processAlive } from './process-alive.ts'
 import { openLockSession } from './session.ts'
 import { adoptClaim, resumeClaim, takeClaim } from './zookeeper/claim.ts'
 import { NoClaim } from './zookeeper/errors.ts'
-import type { ReadingNode } from './zookeeper/format.ts'
+import type { ClaimNode, ReadingNode } from './zookeeper/format.ts'
 import { readingRuns } from './zookeeper/lock-state.ts'
 import { startReading } from './zookeeper/reading.ts'
 import { raiseTokenTo } from './zookeeper/token.ts'
@@ -52,7 +52,12 @@ export async function lockForChanges(
   const { token } = await refuseIfLockedOnDisks(world)
   // After a restore, nodes may remember a higher token than ZooKeeper.
   await raiseTokenTo(session, token)
-  const claim = await takeClaim({ ...claimOptions(session, run), runbook: plan.runbook, cluster: plan.cluster.id })
+  const claim = await takeClaim({
+    ...claimOptions(session, run),
+    runbook: plan.runbook,
+    cluster: plan.cluster.id,
+    restores: restoredBy(plan),
+  })
   const [[reader]] = await Promise.all([livingReaders(world, session), refuseIfLockedOnDisks(world)]).catch(
     async error => {
       await claim.release() // Else the cluster would stay claimed for a run that never began.
@@ -166,4 +171,9 @@ export async function releaseLostRun(world: World, run: string): Promise<void> {
   } finally {
     await session?.close()
   }
+}
+
+function restoredBy({ madeFrom: from }: DcosPlan): ClaimNode['restores'] {
+  if (from?.command !== 'restore' || from.backup === null) return undefined
+  return { backup: from.backup, only: from.into === null ? from.only : `path:${from.into}`, how: from.how }
 }

@@ -1,4 +1,5 @@
 // Suggests what to type, on this workstation, about the run that holds the lock.
+
 import { statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, relative } from 'node:path'
@@ -7,6 +8,7 @@ import { whoami } from '../cli/whoami.ts'
 import { journalPath } from '../engine/journal-file.ts'
 import { runFolder, runsFolder } from '../engine/runs.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
+import { sayWork } from './held.ts'
 import { processAlive } from './process-alive.ts'
 import { Busy, Claimed } from './zookeeper/errors.ts'
 import type { ClaimNode, Who } from './zookeeper/format.ts'
@@ -22,16 +24,38 @@ export interface Workstation {
   isAlive(pid: number): boolean
 }
 
-type Run = Pick<ClaimNode, 'run' | 'runbook' | 'who'>
+type Run = Pick<ClaimNode, 'run' | 'runbook' | 'who' | 'restores'>
+type Restores = NonNullable<Run['restores']>
 
-/** `driver`: the process that executes the run, as far as the cluster knows. Pure. */
-export function lockAdvice(held: Run, driver: Who | undefined, here: Workstation): readonly string[] {
-  if (!driver) return adviceWithoutProcess(held, here)
+export const isUndoing = (restores: Run['restores']): restores is Restores =>
+  restores !== undefined && restores.how !== 'merge'
+
+/** `driver`: the process that executes the run, as far as the cluster knows. `good`: the last backup before it. Pure. */
+export function lockAdvice(held: Run, driver: Who | undefined, here: Workstation, good?: string): readonly string[] {
+  if (!driver) return safestFirst(held, here, good)
   const { user, host, pid } = driver
   if (host !== here.host)
     return [`wait for it, or ask ${user} on ${host}`, 'if that process is dead, try again in a minute:  dcosctl status']
   if (here.isAlive(pid)) return ['wait for it:  dcosctl status', `or stop it at a safe point:  kill ${pid}`]
-  return adviceWithoutProcess(held, here)
+  return safestFirst(held, here, good)
+}
+
+/** A restore that deletes may itself be the accident. */
+function safestFirst(held: Run, here: Workstation, good: string | undefined): readonly string[] {
+  const usual = adviceWithoutProcess(held, here)
+  if (!isUndoing(held.restores)) return usual
+  const { only, how } = held.restores
+  const path = only.startsWith('path:') ? ` --path ${quoteIfNeeded(only.slice('path:'.length))}` : ''
+  const isHere = here.hasJournal && held.who.host === here.host
+  const harm = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
+  return [
+    `the ${sayWork(held)} ${harm}; first see what it did:  dcosctl backup diff ${good ?? 'latest'}${path}`,
+    `unless that was meant, end it:  dcosctl run abandon ${held.run}${isHere ? '' : ' --lost'} --reason '…'`,
+    good === undefined
+      ? 'then see which backup was the last before it:  dcosctl backup list'
+      : `then restore only what is missing:  dcosctl restore ${good} --only ${quoteIfNeeded(only)}`,
+    `or let it go on, so that it ${harm} the rest${here.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${here.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
+  ]
 }
 
 /** For a run without a process. */

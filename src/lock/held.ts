@@ -1,6 +1,7 @@
 // Finds out who holds the lock, in ZooKeeper and on the masters' disks. Read-only.
 
 import { whoami } from '../cli/whoami.ts'
+import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { World } from '../world/world.ts'
 import { lookAtDisks } from './disks/look.ts'
 import { heldOn, isDriven } from './disks/majority.ts'
@@ -8,7 +9,7 @@ import { processAlive } from './process-alive.ts'
 import { readLock } from './session.ts'
 import type { ClaimNode, Who } from './zookeeper/format.ts'
 
-export interface LockHeld extends Pick<ClaimNode, 'run' | 'runbook' | 'who' | 'since'> {
+export interface LockHeld extends Pick<ClaimNode, 'run' | 'runbook' | 'who' | 'since' | 'restores'> {
   readonly state: 'running' | 'paused' | 'taking'
   /** The process that executes the run now, if there is one. */
   readonly driver: Who | undefined
@@ -38,16 +39,31 @@ export async function lockHeld(world: World, read = readLock): Promise<LockHeld 
 const living = (who: Who | undefined): Who | undefined =>
   who && who.host === whoami().host && !processAlive(who.pid) ? undefined : who
 
-const shown = <S extends string>({ run, runbook, who, since, state }: Omit<ClaimNode, 'state'> & { state: S }) => ({
+const shown = <S extends string>({
   run,
   runbook,
   who,
   since,
   state,
+  restores,
+}: Omit<ClaimNode, 'state'> & { state: S }) => ({
+  run,
+  runbook,
+  who,
+  since,
+  state,
+  ...(restores && { restores }),
 })
 
-export function sayLock({ run, runbook, who, since, state, driver, where }: LockHeld): string {
+/** `upgrade`, or `restore of path:/shop from BACKUP with --how mirror`. */
+export function sayWork({ runbook, restores }: Pick<ClaimNode, 'runbook' | 'restores'>): string {
+  if (!restores) return runbook
+  const { only, backup, how } = restores
+  return `restore of ${quoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
+}
+
+export function sayLock({ run, runbook, who, since, state, driver, where, restores }: LockHeld): string {
   const driven = driver ? `active on ${driver.host} (${driver.user})` : 'no process is working on it'
-  const says = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}`
+  const says = `${runbook} ${run} is ${state}, ${driven}; started ${since} by ${who.user}@${who.host}${restores ? `; a ${sayWork({ runbook, restores })}` : ''}`
   return where === 'ZooKeeper' ? says : `${says}; its lock is on the masters' disks`
 }

@@ -1,9 +1,9 @@
 // Reads, creates, changes and removes a single app or pod in Marathon.
 
 import { z } from 'zod'
+import { refusal } from '../http/refusal.ts'
 import { readJson, type Service, UnexpectedAnswer } from '../http/service.ts'
 import { beginDeployment } from './begin-deployment.ts'
-import type {} from './definition.ts'
 import { asMarathonShows } from './definition.ts'
 import { type Definition, definition } from './groups.ts'
 import { deployments } from './marathon.ts'
@@ -127,6 +127,13 @@ export async function rollBackDeployment(marathon: Service, id: string): Promise
   await beginDeployment(marathon, 'DELETE', `/v2/deployments/${encodeURIComponent(id)}`).catch(error => {
     if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
   })
+}
+
+/** Leaves everything as it is at this moment. @throws UnexpectedAnswer */
+export async function stopDeployment(marathon: Service, id: string): Promise<void> {
+  const path = `/v2/deployments/${encodeURIComponent(id)}?force=true`
+  const answer = await marathon.ask({ method: 'DELETE', path })
+  if (answer.status !== 202 && answer.status !== 404) throw refusal(marathon, path, answer)
 }
 
 /** Ids of active deployments that change it. */

@@ -225,6 +225,13 @@ export const action = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('scale-app'), ...app, instances: count, was: line.nullable() }),
   /** Back to a version that Marathon remembers. */
   z.strictObject({ do: z.literal('return-to-version'), ...app, version: storedAt }),
+  z.strictObject({
+    do: z.literal('cancel-deployment'),
+    deployment: mesosId,
+    how: z.enum(['roll-back', 'stop']),
+    changes: z.array(z.strictObject({ kind: app.kind, id: app.id })),
+    within: app.within,
+  }),
   /**
    * `was`: digests of the job and its schedules when the plan was made; empty if there was none.
    */

@@ -18,6 +18,7 @@ export function describeAction(action: Action): readonly string[] {
     case 'remove-job':
     case 'copy-stopped':
     case 'start-again':
+    case 'cancel-deployment':
     case 'restart-node':
     case 'deactivate-agent':
     case 'activate-agent':

@@ -1,4 +1,5 @@
 // Plans a prune, and shows which backups are kept or removed and why.
+
 import { prune } from '../../runbooks/prune.ts'
 import { DcosctlError } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
@@ -10,6 +11,7 @@ import { notes } from '../plan/words.ts'
 import { backupFolder, sayKept } from '../store/backup-folder.ts'
 import { type Backups, requestsAtOnce } from '../store/backups.ts'
 import { manifestName, takenAt } from '../store/manifest.ts'
+import { shrinking } from '../store/shrunk.ts'
 import type { Store } from '../store/store.ts'
 import type { World } from '../world/world.ts'
 import { type Prunable, prunable, strayUploads } from './prunable.ts'
@@ -34,7 +36,8 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
   const { keep, zone } = retention
   const leftoversAfter = parseDuration(retention.leftoversAfter) ?? 0
   const store = await world.store()
-  const found = await prunable(store, cluster, { keep, zone }, await world.signing.trusted(), now)
+  const shrinkLimit = world.file.checks.limits[shrinking.id]
+  const found = await prunable(store, cluster, { keep, zone, shrinkLimit }, await world.signing.trusted(), now)
   const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
   const age = (written: Date) => ageOf(written, now, 1)
   const { decisions, areLocksHidden } = await respectObjectLocks(world, store, found.decisions)

@@ -8,6 +8,7 @@ import type { Manifest } from '../store/manifest.ts'
 import { whyUnreliable } from '../store/reliable.ts'
 import type { Signer } from '../store/signed.ts'
 import type { Store } from '../store/store.ts'
+import { keepLastGood } from './keep-last-good.ts'
 import { keepLastParts } from './keep-last-parts.ts'
 import { applyRetention, type RetentionDecision } from './retention.ts'
 
@@ -23,7 +24,7 @@ export interface Prunable {
 export async function prunable(
   store: Store,
   cluster: Cluster,
-  rules: RetentionRules,
+  rules: RetentionRules & { readonly shrinkLimit?: number | undefined },
   trusted: readonly Signer[],
   now: Date,
   known?: KnownBackups,
@@ -32,7 +33,8 @@ export async function prunable(
   const judged = backups.examined.map(one => ({ ...one, why: whyUnreliable(one, now)?.why }))
   const counted = judged.flatMap(({ manifest, why }) => (why === undefined ? manifest : []))
   const notCounted = judged.flatMap(({ backup, why }) => (why === undefined ? [] : { backup, why }))
-  return { backups, decisions: decideRetention(counted, rules), notCounted }
+  const good = judged.filter(({ why }) => why === undefined)
+  return { backups, decisions: keepLastGood(decideRetention(counted, rules), good, rules.shrinkLimit, now), notCounted }
 }
 
 /** Oldest first. @param counted backups that are known to be good */

@@ -5,6 +5,7 @@ import { backupFolder, deleteBackup, keptByStore, manifestFileDigest } from '../
 import { readManifest } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'
 import { type KnownBackups, nothingKnown } from '../store/evidence.ts'
+import { shrinking } from '../store/shrunk.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore, replacedBackup } from '../world/planned-store.ts'
 import type { World } from '../world/world.ts'
@@ -28,7 +29,8 @@ export const removeBackup: Does<'remove-backup'> = {
       if (seen.manifest.cluster.id !== cluster.id)
         throw new Failed(`${backup} is not deleted: it belongs to cluster ${seen.manifest.cluster.id}`)
       const trusted = await world.signing.trusted()
-      const { decisions, notCounted } = await prunable(store, cluster, rules, trusted, new Date(), knownTo(world))
+      const all = { ...rules, shrinkLimit: world.file.checks.limits[shrinking.id] }
+      const { decisions, notCounted } = await prunable(store, cluster, all, trusted, new Date(), knownTo(world))
       const decision = decisions.find(one => one.backup === backup)
       if (decision?.isKept) return `not deleted after all: ${decision.because}`
       if (decision === undefined)

@@ -1,6 +1,7 @@
 // All actions by name. A missing one does not compile.
 
 import { markAgentGone } from '../agents/mark-agent-gone.ts'
+import { cancelDeployment } from '../apps/cancel-deployment.ts'
 import { putGroup, removeGroup } from '../apps/deploy/change-group.ts'
 import { putApp } from '../apps/deploy/put-app.ts'
 import { removeApp } from '../apps/deploy/remove-app.ts'
@@ -48,6 +49,7 @@ export const performers: Performers<Action, World> = {
   'remove-app': whenItFits(removeApp),
   'start-beside': whenItFits(startBeside),
   'scale-app': whenItFits(scaleApp),
+  'cancel-deployment': cancelDeployment,
   'return-to-version': whenItFits(returnToVersion),
   'put-job': putJob,
   'remove-job': removeJob,

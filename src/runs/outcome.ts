@@ -137,6 +137,11 @@ const withoutResult: { readonly backup: NoResult; readonly [runbook: string]: No
     state: 'No other service was touched.',
     again: 'dcosctl status',
   },
+  'cancel-deployment': {
+    what: 'Cancelling did not succeed',
+    state: 'What Marathon has begun, it continues.',
+    again: 'dcosctl status',
+  },
   'forget-agent': {
     what: 'The agent was not removed',
     state: 'Nothing else was changed.',

@@ -1,4 +1,5 @@
 // Runs a command that makes a plan: shows it, or asks you and carries it out.
+import { noDeployments } from '../checks/no-deployments.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
 import { withWorld } from '../lock/with-world.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -38,10 +39,26 @@ export async function showOrRun(
 ): Promise<PlanJson | RunEnding> {
   if (flags.plan) {
     command.answer(planText(plan))
+    await warnOfDeployments(world, plan, command.tell)
     if (flags.out) await savePlan(flags.out, plan)
     return planJson(plan)
   }
   await confirmPlan(plan, flags.confirm)
   await before?.()
   return command.report(reportRun(await repairIfAgreed(world, await startRun(world, plan, flags), flags)))
+}
+
+/** Such a plan looks fine, and would wait at its first check. That of an upgrade says so above. */
+async function warnOfDeployments(
+  world: World,
+  { stages, madeFrom }: DcosPlan,
+  tell: (text: string) => void,
+): Promise<void> {
+  const waits = stages[0]?.parts.some(part => part.kind === 'gate' && part.check.ask === 'no-deployments')
+  if (!waits || madeFrom?.command === 'upgrade') return
+  const verdict = await noDeployments({ ask: 'no-deployments' }, world, new AbortController().signal).catch(
+    () => undefined,
+  )
+  if (verdict?.well === false)
+    tell(`Warning: this can't start beside Marathon's deployments: ${verdict.saw}.\nFirst ${verdict.remedy}`)
 }

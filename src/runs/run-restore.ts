@@ -1,23 +1,61 @@
 // Runs `dcosctl restore`, from a backup or from a saved plan.
+import { because, DcosctlError } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
+import { sayEarlierStates } from '../diff/earlier-states.ts'
 import { refuseWhileLocked } from '../lock/session.ts'
-import { planRestore } from '../restore/plan-restore.ts'
+import { withWorld } from '../lock/with-world.ts'
+import { parseOnly } from '../restore/options.ts'
+import { planRestore, type RestoreFlags } from '../restore/plan-restore.ts'
+import { daysKeptAfterRestore, recordRestore } from '../store/restored.ts'
+import { isOutage } from '../survey/outage.ts'
 import type { ConfigFlag } from '../world/open-store.ts'
+import { inStore } from '../world/stores.ts'
+import type { World } from '../world/world.ts'
 import { releasingLeftovers } from './own-leftovers.ts'
-import { type PlanRunFlags, planAndRun } from './plan-and-run.ts'
+import { type PlanRunFlags, showOrRun } from './plan-and-run.ts'
 import { planAgain, readSavedPlan } from './saved-plan.ts'
 
 /** `given`: the names of the flags that were typed. */
 export async function runRestore(
   command: BaseCommand,
   source: string | undefined,
-  flags: Parameters<typeof planRestore>[2] & PlanRunFlags & ConfigFlag,
+  flags: RestoreFlags & PlanRunFlags & ConfigFlag,
   given: readonly string[],
-): ReturnType<typeof planAndRun> {
+): ReturnType<typeof showOrRun> {
   const saved = source?.endsWith('.json') && (await readSavedPlan(source, 'restore', given))
-  return planAndRun(command, flags, async world => {
-    const plan = saved ? await planAgain(world, saved) : await planRestore(world, source, flags)
+  return withWorld(flags, async world => {
+    const hint = () =>
+      saved || command.jsonEnabled() ? undefined : tellEarlierStates(world, source, flags, command.tell)
+    const plan = await (saved ? planAgain(world, saved) : planRestore(world, source, flags)).catch(async error => {
+      if (error instanceof DcosctlError && error.code === 'REFUSED' && !isOutage(error)) await hint()
+      throw error
+    })
     if (!flags.plan) await releasingLeftovers(world, () => refuseWhileLocked(world))
-    return plan
+    const hasWork = plan.stages.some(({ parts }) => parts.some(({ kind }) => kind !== 'gate'))
+    if (!hasWork) await hint()
+    const from = plan.madeFrom
+    if (!hasWork || from?.command !== 'restore' || from.backup === null) return showOrRun(command, world, plan, flags)
+
+    const { backup, only, store } = from
+    const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
+    // A key that may only read must still restore.
+    const record = async () =>
+      recordRestore(await inStore(world, store).store(), plan.cluster.name, backup, only).catch(error =>
+        command.tell(`Warning: prune may delete ${backup}, since its record can't be written: ${because(error)}`),
+      )
+    return showOrRun(command, world, { ...plan, notes: [...plan.notes, note] }, flags, record)
   })
+}
+
+/** For a backup that has nothing to bring back. */
+async function tellEarlierStates(
+  world: World,
+  backup: string | undefined,
+  flags: RestoreFlags,
+  tell: (text: string) => void,
+): Promise<void> {
+  const only = flags.only === undefined ? undefined : parseOnly(flags.only)
+  if (backup === undefined || (only?.what !== 'path' && only?.what !== 'marathon')) return
+  const text = await sayEarlierStates(inStore(world, flags.store), backup, only, flags.identity)
+  if (text !== '') tell(`${text}\n`)
 }

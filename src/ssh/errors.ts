@@ -82,7 +82,7 @@ export class ScriptFailed extends NodeError {
       what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${endOfOutput(stderr)}` : ''}`,
       // The latter is what dash says when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
-        next: [`on ${node}, free space on the disk that is full:  df -h`],
+        next: [`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
       }),
     })
     this.exit = exit

@@ -146,21 +146,26 @@ interface Folder {
   readonly bytes: number
   readonly hasSignature: boolean
   readonly hasRecord: boolean
+  /** When a restore last read it. */
+  readonly restored: Date | undefined
   readonly hasArchivedObjects: boolean
 }
 
 /** Where `verify` records what it found. */
 export const recordKey = (cluster: string, backup: string): string => `${cluster}/verified/${backup}.json`
 
+/** Begins like the other record, so that every version deletes it with its backup. */
+export const restoredKey = (cluster: string, backup: string): string => `${recordKey(cluster, backup)}.restored`
+
 /** Oldest first. */
 async function foldersOf(store: Store, cluster: string): Promise<readonly Folder[]> {
-  const folders = new Map<string, Omit<Folder, 'hasRecord'>>()
-  const records = new Set<string>()
+  const folders = new Map<string, Omit<Folder, 'hasRecord' | 'restored'>>()
+  const records = new Map<string, Date>()
   const add = ({ key, modified, bytes, isInArchive }: Listed) => {
     const [, backup = '', ...rest] = key.split('/')
     const name = rest.join('/')
     const before = folders.get(backup)
-    if (key === recordKey(cluster, name.replace(/\.json$/, ''))) records.add(key)
+    if (key.startsWith(recordKey(cluster, name.replace(/\.json.*/, '')))) records.set(key, modified)
     if (name === '' || !(before || isBackupId(backup))) return
     const isManifest = bytes > 0 && name === manifestName
     folders.set(backup, {
@@ -176,7 +181,11 @@ async function foldersOf(store: Store, cluster: string): Promise<readonly Folder
   for await (const listed of store.list(`${cluster}/`)) add(listed)
   for await (const { key, since } of store.unfinished(`${cluster}/`)) add({ key, modified: since, bytes: 0 })
   return [...folders.values()]
-    .map(folder => ({ ...folder, hasRecord: records.has(recordKey(cluster, folder.backup)) }))
+    .map(folder => ({
+      ...folder,
+      hasRecord: records.has(recordKey(cluster, folder.backup)),
+      restored: records.get(restoredKey(cluster, folder.backup)),
+    }))
     .sort((a, b) => (a.backup < b.backup ? -1 : 1))
 }
 

@@ -10,6 +10,8 @@ export interface ExaminedBackup extends Evidence {
   readonly manifest: Manifest
   /** Lifecycle rules skip small objects, so the manifest of an archived backup may be readable. */
   readonly hasArchivedObjects: boolean
+  /** When a restore last read it. */
+  readonly restored?: Date | undefined
 }
 
 export interface ExaminedBackups extends Backups {
@@ -34,14 +36,14 @@ export async function examineBackups(
 ): Promise<ExaminedBackups> {
   const found = new Map<string, ExaminedBackup>()
   const backups = await listBackups(store, cluster, known.manifests, async (manifest, folder) => {
-    const { backup, written, hasSignature, hasRecord, hasArchivedObjects } = folder
+    const { backup, written, hasSignature, hasRecord, hasArchivedObjects, restored } = folder
     const [signed, verified] = await Promise.all([
       hasSignature ? (known.signed.get(backup) ?? whoSigned(store, cluster.name, manifest, trusted)) : unsigned,
       hasRecord ? readVerified(store, cluster, backup, trusted) : undefined,
     ])
     if (signed.by === 'trusted') known.signed.set(backup, signed)
     const isReadBack = manifest.levels.stored
-    found.set(backup, { backup, manifest, written, signed, verified, isReadBack, hasArchivedObjects })
+    found.set(backup, { backup, manifest, written, signed, verified, isReadBack, hasArchivedObjects, restored })
   })
   return { ...backups, examined: backups.whole.flatMap(({ backup }) => found.get(backup) ?? []) }
 }

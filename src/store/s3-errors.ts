@@ -111,7 +111,13 @@ function explain(
 ): Explained {
   const key = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
   const ofProfile = profile && `correct the profile ${profile} in ~/.aws`
-  const otherCredentials = ofProfile ?? 'correct AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the profile in ~/.aws'
+  const { AWS_ACCESS_KEY_ID: inVariable, AWS_PROFILE: named = 'default' } = process.env
+  const variables = 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY'
+  const otherCredentials =
+    ofProfile ??
+    (inVariable === accessKeyId
+      ? `correct ${variables}`
+      : `correct the profile ${named} in ~/.aws/credentials, or set ${variables}`)
   if (name === 'NoSuchBucket') {
     const remedy = `create the bucket or correct store.s3.bucket: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy }

@@ -5,9 +5,11 @@ import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { withTimeLimit } from '../base/time-limit.ts'
 import { isAddress } from '../cluster/node-name.ts'
 import { agentRefusalScript, readAgentOnDisk, setBack } from '../dcos/agent-refusal.ts'
+import { asRootOn } from '../dcos/units.ts'
 import { registryOf } from '../mesos/registry.ts'
 import type { NodeName } from '../plan/types.ts'
 import { plainName } from '../plan/values.ts'
+import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { World } from '../world/world.ts'
 import { leadingMesos } from './mesos-leader.ts'
 import { askAsRoot } from './node.ts'
@@ -42,7 +44,9 @@ export async function refusedAgents(world: World, missing: readonly NodeName[]):
     const marked = gone.find(({ id }) => id === disk?.id)
     if (disk && marked) {
       const why = `Mesos refuses ${node}: its id ${plainName(marked.id)} was marked gone at ${marked.since.slice(0, 16)}Z`
-      return [{ node, why, remedy: `on ${node}, let it join with a new id:  ${disk.asNew}` }]
+      return [
+        { node, why, remedy: `let it join with a new id:  ${asRootOn([node], `rm ${quoteIfNeeded(disk.latest)}`)}` },
+      ]
     }
     if (!disk?.isChanged) return []
     const why = `${node} does not start: its attributes or resources were changed`

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { readSaid, sayFunction } from '../dcos/said.ts'
 import { dcosData } from '../dcos/service-data.ts'
-import { logOf, logsOf, restartOn } from '../dcos/units.ts'
+import { asRootOn, logOf, logsOf, restartOn } from '../dcos/units.ts'
 import type { NodeName } from '../plan/types.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { World } from '../world/world.ts'
@@ -23,8 +23,11 @@ export async function adviseOnHost({ hosts }: Nodes, node: NodeName): Promise<st
     const { value } = readSaid((await host.run(hostCausesScript, { as: 'root', within: 10_000 })).stdout)
     const full = value('full')
     if (full?.startsWith('/'))
-      return `on ${node}, free space, since the disk is full; what fills it:  sudo du -xhd 3 ${quoteIfNeeded(full)} | sort -h | tail`
-    return value('clock') && `on ${node}, synchronize the clock, and ZooKeeper starts by itself:  timedatectl status`
+      return `free space on ${node}, since ${quoteIfNeeded(full)} is full; what fills it:  dcosctl disk ${node}`
+    return (
+      value('clock') &&
+      `synchronize the clock of ${node}, and ZooKeeper starts by itself:  ${asRootOn([node], 'timedatectl set-ntp true')}`
+    )
   } catch {
     return undefined // Other checks say why the node can't be asked.
   }

@@ -35,7 +35,10 @@ export async function openStore({ store }: Pick<ClusterFile, 'store'>): Promise<
   }
   const { s3Store } = await import('../store/s3.ts')
   const { serverSide, ...options } = store.s3
-  const opening = s3Store({ ...options, ...(serverSide ? { serverSide: serverSideOf(serverSide) } : {}) }, () => new Date())
+  const opening = s3Store(
+    { ...options, ...(serverSide ? { serverSide: serverSideOf(serverSide) } : {}) },
+    () => new Date(),
+  )
   return sayingWaits(await waitingFor('the bucket', options.bucket, opening))
 }
 

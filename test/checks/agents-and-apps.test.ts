@@ -41,8 +41,7 @@ describe('agents-registered', () => {
 
     expect(await ask(fake)).toMatchObject({
       saw: expect.stringMatching(/^Mesos refuses a2: its id S-gone was marked gone at [-0-9]+T[0-9:]+Z$/),
-      remedy:
-        'on a2, let it join with a new id:  sudo rm /var/lib/mesos/slave/meta/slaves/latest && sudo systemctl restart dcos-mesos-slave',
+      remedy: 'let it join with a new id:  dcosctl node exec a2 --sudo -- rm /var/lib/mesos/slave/meta/slaves/latest',
     })
   })
 

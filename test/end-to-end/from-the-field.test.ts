@@ -165,7 +165,7 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
 
     const answer = await output('check', 'zookeeper-quorum')
 
-    expect(answer).toContain('on m1, synchronize the clock')
+    expect(answer).toContain('synchronize the clock of m1')
     expect(answer).not.toMatch(/restart|rebuild/)
   })
 

@@ -1,6 +1,8 @@
 // What wakes somebody at night: how each incident comes about, and how the lab proves that it is over. dcosctl and its operator know nothing of this.
+import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
 import { parseManifest } from '../../src/store/manifest.ts'
 import { until } from '../lab/deadline.ts'
 import type { Lab } from '../lab/lab.ts'
@@ -30,7 +32,7 @@ export interface Incident extends Omit<Person, 'act'> {
   isOver(scene: Scene): Promise<boolean>
 }
 
-const program = (file: string) => `/opt/lab/bin/node /opt/lab/repo/test/end-to-end/${file}`
+export const program = (file: string) => `/opt/lab/bin/node /opt/lab/repo/test/end-to-end/${file}`
 const everywhere = (lab: Lab, script: string, masters = mastersOf(lab)) =>
   Promise.all(masters.map(node => onNode(lab, node, script, 60)))
 
@@ -38,7 +40,7 @@ const appsAre = async ({ lab }: Scene, ...ids: readonly string[]) => {
   const apps = await appsNow(lab).catch(() => new Map())
   return ids.every(id => apps.has(id) && apps.get(id)?.tasks.length === apps.get(id)?.instances)
 }
-const allApps = (scene: Scene) => appsAre(scene, '/shop/queue', '/shop/web')
+export const allApps = (scene: Scene) => appsAre(scene, '/shop/queue', '/shop/web')
 
 const newestBackup = ({ desk }: Scene) => {
   const folder = join(desk.backups, 'lab')
@@ -160,6 +162,18 @@ export const incidents: readonly Incident[] = [
       const { absent } = parseManifest(readFileSync(join(newestBackup(scene), 'manifest.json')))
       return absent.some(({ what }) => what.startsWith('files of m'))
     },
+  },
+  {
+    name: "the store can't be written, and the nightly backup has failed",
+    cause: /^At .*: The backup failed.*read-only/is,
+    async happens({ desk }) {
+      execFileSync('mount', ['--bind', '-o', 'ro', desk.backups, desk.backups])
+      onTestFinished(() => void spawnSync('umount', [desk.backups]))
+      await desk.type('dcosctl backup')
+    },
+    asked: [{ words: /mount|writ|permission/, does: async ({ desk }) => spawnSync('umount', [desk.backups]) }],
+    isOver: async ({ desk }) =>
+      readFileSync(join(desk.home, '.local/state/dcosctl/lab/last-backup.json'), 'utf8').includes('"DONE"'),
   },
   {
     name: 'two of three masters lost their replicated logs',

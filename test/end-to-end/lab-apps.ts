@@ -21,9 +21,11 @@ const atRest = (lab: Lab): Promise<unknown> =>
     return list.length === 0
   })
 
+export const beginToDeploy = (lab: Lab, id: string, app: object) => call(lab, 'marathon', 'PUT', `/v2/apps${id}`, app)
+
 /** Ends once it is deployed. */
 export async function putApp(lab: Lab, id: string, app: object): Promise<void> {
-  await call(lab, 'marathon', 'PUT', `/v2/apps${id}`, app)
+  await beginToDeploy(lab, id, app)
   await atRest(lab)
 }
 

@@ -28,6 +28,8 @@ export interface Person {
   readonly first?: string
   /** Where their age key is. */
   readonly ageKey?: string
+  /** What they paste when asked for a host key's fingerprint. */
+  fingerprint?(): string
   /** Does what a suggestion asks for in words, such as renewing a certificate. @returns false for what this person can't do */
   act?(words: string): Promise<boolean>
 }
@@ -36,13 +38,14 @@ export interface Person {
 export async function spendNight(
   desk: Shell,
   login: (host: string) => Shell | undefined,
-  { first = 'dcosctl status', ageKey = 'FILE', act = async () => false }: Person = {},
+  { first = 'dcosctl status', ageKey = 'FILE', fingerprint, act = async () => false }: Person = {},
 ): Promise<Night> {
   const commands: string[] = []
   const transcript: string[] = []
   const repairs: string[] = []
 
-  const answer = (screen: string) => /Type `([^`]+)` to [^:]*:$/.exec(screen)?.[1]
+  const answer = (screen: string) =>
+    screen.endsWith('fingerprint:') ? fingerprint?.() : /Type `([^`]+)` to [^:]*:$/.exec(screen)?.[1]
 
   async function type(line: string, on?: string): Promise<Printed> {
     if (commands.length >= mostCommands) throw new Error(`${mostCommands} commands did not help`)

@@ -25,6 +25,8 @@ export function sceneOf(lab: Lab): OpenScene {
     const desk = deskOf(lab, name, srv)
     desks.set(name, desk)
     hasKeyAlready(join(desk.home, '.local/state'))
+    const { s3 } = lab.description
+    if (s3) giveKey(desk, s3)
     const file = clusterFileOf(lab, '/srv/backups')
     const ssh = {
       ...file.ssh,
@@ -61,6 +63,12 @@ export function sceneOf(lab: Lab): OpenScene {
       for (const each of desks.values()) each.close()
     },
   }
+}
+
+export function giveKey({ home }: Desk, key: { readonly accessKey: string; readonly secretKey: string }): void {
+  mkdirSync(join(home, '.aws'), { recursive: true })
+  const profile = `[default]\naws_access_key_id = ${key.accessKey}\naws_secret_access_key = ${key.secretKey}\n`
+  writeFileSync(join(home, '.aws/credentials'), profile, { mode: 0o600 })
 }
 
 const shellOf =

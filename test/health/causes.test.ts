@@ -154,7 +154,38 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
   'half-upgraded': [masters({ m1: { version: { value: '2.2.1' } } }), '2.1.1 and 2.2.1', 'dcosctl upgrade'],
   // No backup is suggested, which would lack them.
   'apps-lost': [{ ...apps({ all: 1 }), now: monday }, '1 of the 2 apps', `dcosctl restore ${backup} --only marathon`],
-  'apps-unhealthy': [apps({ unhealthy: ['/web'] }), '/web', `dcosctl apps diff ${backup}`],
+  'apps-unhealthy': [apps({ unhealthy: ['/web'] }), '/web', `dcosctl backup diff ${backup}`],
+  'deployment-stuck': [
+    apps({
+      stuck: [
+        {
+          id: 'd1',
+          since: '2026-11-19T14:07:00Z',
+          apps: ['/web'],
+          why: '/web waits for memory',
+          lastGoodBackup: 'OLD',
+        },
+      ],
+    }),
+    'stuck since 2026-11-19 14:07 UTC: /web waits for memory. The last backup before it is OLD.',
+    'dcosctl apps cancel d1',
+  ],
+  'znodes-lost': [
+    { znodes: 1582, backup: { value: { ...backups, newest: { ...newest, znodes: 3095 } } } },
+    'it had 3095',
+    `backup diff ${backup}`,
+  ],
+  'backup-shrunk': [
+    { backup: { value: { ...backups, shrunk: { before: 'OLD', says: '2 apps, 9 in OLD' } } } },
+    '9 in OLD',
+    'backup diff OLD',
+  ],
+  'backup-failed': [
+    { lastTry: { at: '2026-11-20T04:00:00Z', exit: 4, code: 'FAILED', what: 'The disk is read-only' } },
+    'read-only',
+    'dcosctl backup',
+  ],
+  'agent-twice': [agents({ inactive: ['a2'], twice: ['a2'] }), 'a2 has a new id', 'wait'],
   'store-unusable': [{ backup: { trouble: 'S3 refuses the key' } }, 'S3 refuses the key', 'dcosctl backup'],
   'backup-missing': [
     { now: monday },

@@ -29,8 +29,8 @@ const remedyOf = async ({ world }: FakeWorld) =>
   (await runHealthChecks(world, selectChecks('zookeeper-quorum', false)))[0]?.remedy
 
 test.each([
-  ['closed', 'full=/var/lib', 'on m2, free space'],
-  ['closed', 'clock=Time is not synchronized / marked as bad by the kernel.', 'on m2, synchronize the clock'],
+  ['closed', 'full=/var/lib', 'free space on m2'],
+  ['closed', 'clock=Time is not synchronized / marked as bad by the kernel.', 'synchronize the clock of m2'],
   ['not-serving', '', 'ports 2888 and 3888'],
 ] as const)('a server that is %s (%s) is neither restarted nor rebuilt', async (state, host, remedy) => {
   const fake = three()
@@ -46,5 +46,5 @@ test('the last server that runs is not the one to restart', async () => {
   fake.node('m1').zookeeper = 'not-serving'
   for (const name of ['m2', 'm3']) fake.node(name).zookeeper = 'closed'
 
-  expect(await remedyOf(fake)).toMatch(/^on m2, see why/)
+  expect(await remedyOf(fake)).toMatch(/^see why dcos-exhibitor is down on m2/)
 })

@@ -47,7 +47,7 @@ describe('asking', () => {
     expect(failure?.message).toBe(
       '1 of 7 checks failed on orchard: no-deployments.\n1 of 7 checks got no answer from orchard: zookeeper-quorum.',
     )
-    expect(failure?.next.join('\n')).toMatch(/deployment stop d1$/m)
+    expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
   })
 
   test('an agent that was drained has a version while it runs', async () => {

@@ -45,7 +45,7 @@ $ cat >> ${basename(clusterFile)}${settings.replaceAll('\n', '\n    ')}`)
   await lab.fault(fault, broken)
   await type(`dcosctl upgrade plan.json --confirm ${clusterName}`, 20)
   say('The upgrade has paused before it touched another master. We look into the log:')
-  await type(`ssh ${broken} sudo journalctl -u dcos-mesos-master -n 20 | grep -o 'Replica.*'`)
+  await type(`dcosctl node exec ${broken} --sudo -- journalctl -u dcos-mesos-master -n 20 | grep -o 'Replica.*'`)
   say(`In this simulation, the cause is a file. We repair ${broken} and continue:`)
   await type(`ssh ${broken} sudo rm /${faultsFolder}/${fault}`)
   // So that `lab status` knows it too.

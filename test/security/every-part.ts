@@ -57,6 +57,13 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
     within: 60,
   },
   'scale-app': { do: 'scale-app', kind: 'app', id: '/shop/queue', instances: 0, was: '2026-11-20', within: 60 },
+  'cancel-deployment': {
+    do: 'cancel-deployment',
+    deployment: '5ed4c0c5',
+    how: 'stop',
+    changes: [{ kind: 'app', id: '/shop/queue' }],
+    within: 60,
+  },
   'return-to-version': {
     do: 'return-to-version',
     kind: 'app',

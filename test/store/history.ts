@@ -11,6 +11,7 @@ import { circumstances } from './sample-backup.ts'
 
 interface Taken {
   readonly readBack?: boolean
+  readonly apps?: readonly { readonly id: string; readonly cmd: string }[]
   readonly finished?: Date
   readonly signedBy?: PrivateSshKey | 'nobody'
 }
@@ -20,11 +21,13 @@ export async function takeBackupAt(
   store: Store,
   cluster: Cluster,
   at: string,
-  { readBack = true, finished = new Date(circumstances.finished), signedBy = ownKey }: Taken = {},
+  { apps, readBack = true, finished = new Date(circumstances.finished), signedBy = ownKey }: Taken = {},
 ): Promise<string> {
   const backup = backupAt(at)
   const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack, signedBy })
   await writer.object('mesos/state.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  const root = once(Buffer.from(JSON.stringify({ id: '/', apps, groups: [], pods: [] })))
+  if (apps) await writer.object('marathon/groups.json', root, () => contentOf('marathon-groups', { apps: apps.length }))
   await writer.commit({ ...circumstances, finished: finished.toISOString() })
   return backup
 }

@@ -63,7 +63,7 @@ test('a node whose disk is full has not started the script: the step has failed,
 
   expect(error).not.toBeInstanceOf(InDoubt)
   expect(error.message).toContain('I/O error')
-  expect(remedyOf(error)).toMatch(/^on a1, free space/)
+  expect(remedyOf(error)).toMatch(/^free space.*node exec a1/)
 })
 
 describe('a node where the script of a run that was abandoned is still at work', () => {

@@ -52,6 +52,6 @@ async function crowding(marathon: Service) {
   return {
     state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
     // It refuses rollbacks as well.
-    advice: `Give them what they need, or stop one: \`dcos marathon deployment stop ${quoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
+    advice: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${quoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
   }
 }

@@ -1,10 +1,11 @@
-// Causes in what Marathon runs.
+// Causes in what Marathon runs, and data that is gone.
 import { listSome } from '../../cluster/list-some.ts'
 import { asRootOn, units } from '../../dcos/units.ts'
+import { quoteIfNeeded } from '../../ssh/quote.ts'
 import { knownNow } from '../cluster-status.ts'
-import type { CauseRow } from './cause.ts'
+import { type CauseRow, sayMoment } from './cause.ts'
 
-export const appsLost: CauseRow = {
+const appsLost: CauseRow = {
   id: 'apps-lost',
   find({ masters, apps, backup }) {
     const [now, then] = [knownNow(apps)?.all, knownNow(backup)?.apps]
@@ -32,10 +33,69 @@ const appsUnhealthy: CauseRow = {
     const newest = knownNow(backup)?.newest?.backup
     const next = [
       'see what they lack:  dcosctl check apps-healthy',
-      ...(newest ? [`see what was changed since the last backup:  dcosctl apps diff ${newest}`] : []),
+      ...(newest ? [`see what was changed, and when:  dcosctl backup diff ${newest}`] : []),
     ]
     return [{ says: `Instances of ${listSome(ids)} are missing or fail their health checks.`, next }]
   },
 }
 
-export const appCauses: readonly CauseRow[] = [appsLost, appsUnhealthy]
+export const deploymentStuck: CauseRow = {
+  id: 'deployment-stuck',
+  find: ({ apps }) =>
+    (knownNow(apps)?.stuck ?? []).map(({ id, since, apps: ids, why, lastGoodBackup: good }) => {
+      const unhealthy = ids.filter(app => knownNow(apps)?.unhealthy.includes(app))
+      const reason = why ?? (unhealthy.length > 0 && `instances of ${listSome(unhealthy)} are missing or unhealthy`)
+      return {
+        says: `The deployment of ${listSome(ids)} has been stuck since ${sayMoment(since)}${reason ? `: ${reason}` : ''}.${good ? ` The last backup before it is ${good}.` : ''}`,
+        next: [
+          ...(good ? [`see what was changed:  dcosctl apps diff ${good}`] : []),
+          `roll it back:  dcosctl apps cancel ${quoteIfNeeded(id)}`,
+          'then look again:  dcosctl status',
+        ],
+      }
+    }),
+}
+
+/** Our own limits. Tasks and sessions come and go, but not so many. */
+const manyZnodes = { share: 0.3, least: 100 }
+
+const znodesLost: CauseRow = {
+  id: 'znodes-lost',
+  find({ znodes, backup }) {
+    const newest = knownNow(backup)?.newest
+    if (znodes === undefined || newest?.znodes === undefined) return []
+    if (newest.znodes - znodes < Math.max(manyZnodes.least, newest.znodes * manyZnodes.share)) return []
+    const says = `ZooKeeper has ${znodes} znodes; at ${sayMoment(newest.finished)} it had ${newest.znodes}.`
+    return [
+      {
+        says,
+        next: [
+          `see what is missing:  dcosctl backup diff ${newest.backup}`,
+          'or, if that is meant, take a backup:  dcosctl backup',
+        ],
+      },
+    ]
+  },
+}
+
+const backupShrunk: CauseRow = {
+  id: 'backup-shrunk',
+  find({ backup }) {
+    const { shrunk } = knownNow(backup) ?? {}
+    if (!shrunk) return []
+    const says = `The newest backup may hold damage: it has ${shrunk.says}, the last one without it.`
+    return [
+      {
+        says,
+        next: [
+          `see what is missing:  dcosctl backup diff ${shrunk.before}`,
+          'then, when nothing is, take a backup:  dcosctl backup',
+        ],
+      },
+    ]
+  },
+}
+
+export const lossCauses: readonly CauseRow[] = [appsLost, znodesLost, backupShrunk]
+
+export const appCauses: readonly CauseRow[] = [deploymentStuck, appsUnhealthy]

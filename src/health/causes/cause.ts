@@ -1,6 +1,8 @@
 // What a row of the table of causes gets, and what it finds.
+
 import type { NodeEvidence, UnitEvidence } from '../../dcos/node-evidence.ts'
 import type { NodeName } from '../../plan/types.ts'
+import type { LastBackup } from '../../schedule/nightly/record.ts'
 import { type Answer, type Cause, type ClusterAnswers, knownNow, type Symptom } from '../cluster-status.ts'
 
 /** `ahead`: by how many seconds its clock is ahead of ours, at least and at most. */
@@ -17,6 +19,10 @@ export interface ClusterEvidence extends ClusterAnswers {
     readonly cron: string | undefined
     readonly hasStore: boolean
   }
+  /** How many ZooKeeper has. */
+  readonly znodes?: number | undefined
+  /** How the last backup on this host ended. */
+  readonly lastTry?: LastBackup['ended'] | undefined
   readonly now: Date
 }
 

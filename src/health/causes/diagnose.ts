@@ -1,7 +1,7 @@
 // From evidence to causes and what to type, worst first. Pure. A new cause is a row in the file of its topic.
 import { listSome } from '../../cluster/list-some.ts'
 import type { Answer, Cause, Symptom } from '../cluster-status.ts'
-import { appCauses, appsLost } from './apps.ts'
+import { appCauses, lossCauses } from './apps.ts'
 import type { CauseRow, ClusterEvidence } from './cause.ts'
 import { hostCauses } from './hosts.ts'
 import { serviceCauses } from './services.ts'
@@ -36,7 +36,15 @@ export const unexplained: CauseRow = {
   },
 }
 
-const withoutRun = [...hostCauses, ...serviceCauses, noAnswerYet, unexplained, halfUpgraded, ...appCauses]
+const withoutRun = [
+  ...hostCauses,
+  ...serviceCauses,
+  noAnswerYet,
+  unexplained,
+  halfUpgraded,
+  ...lossCauses,
+  ...appCauses,
+]
 
 /** A run stops services on purpose: nobody may be told to start them. */
 const besideRun = [run, ...hostCauses, noAnswerYet]
@@ -55,7 +63,7 @@ export function diagnose(evidence: ClusterEvidence): readonly Cause[] {
   if (evidence.run || isPending(evidence.lock)) return besideRun.flatMap(ask)
   const causes = withoutRun.flatMap(ask)
   // A backup taken now would become the newest one, and hold the damage.
-  const mayBackUp = isWhole && !causes.some(({ id }) => id === appsLost.id || id === halfUpgraded.id)
+  const mayBackUp = isWhole && !causes.some(({ id }) => [halfUpgraded, ...lossCauses].some(row => row.id === id))
   return mayBackUp ? [...causes, ...backupCauses.flatMap(ask)] : causes
 }
 

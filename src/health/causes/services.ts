@@ -72,6 +72,7 @@ const zookeeperDamaged = ofUnits('zookeeper-damaged', ['zookeeper'], (unit, { ma
   const othersServe =
     onlyOneOut(masters.map(({ name, zookeeper }) => ({ name, mode: knownNow(zookeeper) }))) === unit.node
   return (
+    unit.is !== 'stopped' &&
     saysDamaged(unit.log) && {
       says: `${unit.who} can't read its files: "${unit.log}".`,
       next: othersServe
@@ -131,6 +132,17 @@ const agentReplaced: CauseRow = {
     }),
 }
 
+const agentTwice: CauseRow = {
+  id: 'agent-twice',
+  find: ({ agents }) =>
+    (knownNow(agents)?.twice ?? []).map(node => ({
+      nodes: [node],
+      says: `${node} has a new id in Mesos, which still waits for its old one.`,
+      next: ['wait some minutes until Mesos gives that up, then look again:  dcosctl status'],
+      explains: [`agent:${node}`],
+    })),
+}
+
 export const serviceCauses: readonly CauseRow[] = [
   zookeeperDamaged,
   ...unitCauses('zookeeper'),
@@ -140,5 +152,6 @@ export const serviceCauses: readonly CauseRow[] = [
   ...unitCauses('marathon'),
   agentRefused,
   agentReplaced,
+  agentTwice,
   ...unitCauses('agent', 'publicAgent'),
 ]

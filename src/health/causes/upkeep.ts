@@ -19,7 +19,24 @@ const storeUnusable: CauseRow = {
   find({ backup, here }) {
     if ('value' in backup || backup.isPending) return []
     if (!here.hasStore) return [{ says: 'There are no backups: the cluster file has no store.', next: howToNameStore }]
-    return [{ says: `The backups can't be read: ${backup.trouble}`, next: ['see what to do:  dcosctl backup list'] }]
+    return [
+      {
+        says: `The backups can't be read: ${backup.trouble}`,
+        next: backup.remedy
+          ? [backup.remedy, 'then take a backup:  dcosctl backup']
+          : ['see what to do:  dcosctl backup list'],
+      },
+    ]
+  },
+}
+
+const backupFailed: CauseRow = {
+  id: 'backup-failed',
+  find({ lastTry, backup }) {
+    if (!lastTry || !('value' in backup) || ['DONE', 'SKIPPED', 'INTERRUPTED', 'LOCKED'].includes(lastTry.code))
+      return []
+    if (Date.parse(backup.value.newest?.finished ?? '') > Date.parse(lastTry.at)) return []
+    return [{ says: `At ${sayMoment(lastTry.at)}: ${lastTry.what}`, next: ['take a backup:  dcosctl backup'] }]
   },
 }
 
@@ -68,4 +85,10 @@ const scheduleBroken: CauseRow = {
     })),
 }
 
-export const backupCauses: readonly CauseRow[] = [storeUnusable, backupMissing, backupUnusable, scheduleBroken]
+export const backupCauses: readonly CauseRow[] = [
+  storeUnusable,
+  backupFailed,
+  backupMissing,
+  backupUnusable,
+  scheduleBroken,
+]

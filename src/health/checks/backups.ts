@@ -1,8 +1,9 @@
 // Whether there is a backup for a bad night, and whether all that matters is in it.
+
 import { incompleteLogs, objectsFor, repairLogs, restorableLogs } from '../../backup/restorable.ts'
 import { listSome } from '../../cluster/list-some.ts'
 import { hasNone } from '../../dcos/holdings.ts'
-import type { Manifest } from '../../store/manifest.ts'
+import { shrinking, shrunkSince } from '../../store/shrunk.ts'
 import type { Finding, HealthCheck } from '../health-check.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
@@ -25,14 +26,6 @@ const parts = [
 
 /** From genconf. */
 const canBeMade = 'bootstrap genconf/serve'
-
-/** How many znodes and apps are in it, as far as its manifest says. */
-const sizesOf = ({ objects }: Manifest): readonly (readonly [string, number])[] =>
-  objects.flatMap(({ content }): readonly (readonly [string, number])[] => {
-    if (content.kind === 'zookeeper-files') return [['znodes', content.znodes ?? content.znodesInSnapshot]]
-    if (content.kind === 'zookeeper-znodes') return [['znodes', content.znodes]]
-    return content.kind === 'marathon-groups' && content.apps !== undefined ? [['apps', content.apps]] : []
-  })
 
 export const backupChecks: readonly HealthCheck[] = [
   {
@@ -105,23 +98,19 @@ export const backupChecks: readonly HealthCheck[] = [
     },
   },
   {
-    id: 'backup-shrunk',
+    id: shrinking.id,
     title: 'Backups: the newest is not much smaller than the last one',
     category: 'backups',
     severity: 'warning',
-    why: 'If half of the znodes or apps are gone since the backup before, they may have been deleted by mistake. Restore them before the last backup that has them is pruned.',
+    why: 'If half of the znodes or apps are gone since the backup before, they may have been deleted by mistake. The last backup that has them is not pruned.',
     source: `${documentation} (our own limit)`,
-    limit: { usual: 50, unit: '% less' },
+    limit: { usual: shrinking.usual, unit: '% less' },
     async ask({ newestBackups }, limit) {
       const [newest, before] = await newestBackups()
       const wanted = `at most ${limit} % fewer znodes and apps than in the backup before`
       if (!newest) return noBackup(wanted)
       if (!before) return { well: true, saw: 'there is only one backup', wanted }
-      const then = new Map(sizesOf(before))
-      const shrunk = sizesOf(newest).flatMap(([what, now]) => {
-        const had = then.get(what) ?? 0
-        return (had - now) * 100 > had * limit ? [`${now} ${what}, ${had} in ${before.backup}`] : []
-      })
+      const shrunk = shrunkSince(before, newest, limit)
       if (shrunk.length === 0) return { well: true, saw: `${newest.backup} has as much as ${before.backup}`, wanted }
       const remedy = `see what is missing:  dcosctl backup diff ${before.backup} ${newest.backup}`
       return { well: false, saw: `${newest.backup} has ${shrunk.join(', ')}`, wanted, remedy }

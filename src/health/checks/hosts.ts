@@ -4,7 +4,7 @@ import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { complainOfClock, complainOfDisks, freeSpace } from '../../dcos/host-complaints.ts'
 import type { NodeHost } from '../../dcos/node-host.ts'
 import { dcosData, zookeeperTransactions } from '../../dcos/service-data.ts'
-import { logOf } from '../../dcos/units.ts'
+import { logsOf } from '../../dcos/units.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { onAnswering } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
@@ -87,7 +87,7 @@ export const hostChecks: readonly HealthCheck[] = [
     limit: { usual: 1, unit: 'slow writes in 24 hours' },
     saw: 'no master had more than the limit',
     wanted: 'a disk that keeps up',
-    remedy: `see when, on that master, and what else wrote then:  ${logOf('zookeeper')} | grep fsync-ing`,
+    remedy: `see when, and what else wrote then:  ${logsOf('zookeeper')} --since 24h | grep fsync-ing`,
     complaint: ({ slowSyncs }, limit) => inJournal(slowSyncs, limit, found => `${found} slow writes`),
   }),
   onMasters({

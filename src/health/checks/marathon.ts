@@ -1,10 +1,12 @@
 // Apps, deployments and the queue, as Marathon tells of them.
+
 import { replacesLabel } from '../../apps/deploy/side-by-side.ts'
 import { canMove } from '../../apps/lint/rules/images.ts'
 import { listSome } from '../../cluster/list-some.ts'
 import { sayDuration } from '../../config/duration.ts'
 import { quoteIfNeeded } from '../../ssh/quote.ts'
 import type { HealthCheck } from '../health-check.ts'
+import { stuckAfter } from '../stuck-deployments.ts'
 
 const api = 'https://mesosphere.github.io/marathon/docs/rest-api.html'
 
@@ -32,13 +34,13 @@ export const marathonChecks: readonly HealthCheck[] = [
     },
   },
   {
-    id: 'deployments-end',
+    id: stuckAfter.id,
     title: 'Marathon: no deployment is stuck',
     category: 'apps',
     severity: 'warning',
     why: 'A deployment that does not end locks its apps, and no upgrade can start. Usually new instances are unhealthy or find no agent.',
     source: `${api} (our own limit)`,
-    limit: { usual: 15, unit: 'min' },
+    limit: { usual: stuckAfter.usual, unit: 'min' },
     async ask({ deployments, now }, limit) {
       const all = await deployments()
       const stuck = all.flatMap(({ version, affectedApps, affectedPods }) => {
@@ -47,7 +49,7 @@ export const marathonChecks: readonly HealthCheck[] = [
       })
       const wanted = `every deployment ends within ${limit} min`
       if (stuck.length === 0) return { well: true, saw: 'none is stuck', wanted }
-      const remedy = 'see what its new instances lack, then correct the app or roll the deployment back in Marathon'
+      const remedy = 'see what it waits for, and how to roll it back:  dcosctl status'
       return { well: false, saw: listSome(stuck, '; '), wanted, remedy }
     },
   },

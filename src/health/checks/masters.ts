@@ -3,7 +3,7 @@
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { counted, listSome } from '../../cluster/list-some.ts'
 import { majorityOf } from '../../cluster/zookeeper-members.ts'
-import { logOf, whyNoMarathon } from '../../dcos/units.ts'
+import { logsOf, whyNoMarathon } from '../../dcos/units.ts'
 import { type Metrics, overlayLogRecovered } from '../../mesos/master-metrics.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { onAnswering, valuesOf } from '../answers.ts'
@@ -56,7 +56,7 @@ export const mastersStay: HealthCheck = {
   source: 'https://docs.d2iq.com/mesosphere/dcos/2.2/monitoring/performance-monitoring/',
   limit: { usual: 300, unit: 's' },
   async ask({ mesos, masterHosts }, limit) {
-    const remedy = `see why it ended:  ${logOf('mesosMaster')}`
+    const remedy = `see why it ended:  ${logsOf('mesosMaster')}`
     const words = { saw: `all run for more than ${limit} s`, wanted: `running for at least ${limit} s`, remedy }
     const [answers, hosts] = await Promise.all([mesos(), masterHosts()])
     const starts = new Map(hosts.map(host => [host.node, 'value' in host ? host.value.mesosStarts : undefined]))
@@ -97,7 +97,7 @@ export const overlayRecovered: HealthCheck = {
   why: 'Without this log, new agents get no subnet of the overlay network, and their containers do not start.',
   source: 'https://github.com/dcos/dcos-mesos-modules/blob/master/overlay/master.cpp',
   async ask({ mesos }) {
-    const remedy = `see what it waits for:  ${logOf('mesosMaster')} | grep overlay`
+    const remedy = `see what it waits for:  ${logsOf('mesosMaster')} --since 24h | grep overlay`
     const answers = await mesos()
     const wanted = 'recovered on every master'
     // Without the module, no master has the metric. With it, all must.

@@ -1,7 +1,7 @@
 // Who can do harm without a login, default passwords, and certificates that expire. Nothing here tries to do harm.
 
 import { notMeasured } from '../../base/complaint.ts'
-import { logOf } from '../../dcos/units.ts'
+import { logsOf } from '../../dcos/units.ts'
 import { onAnswering } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { askWhy, onMasters } from '../on-hosts.ts'
@@ -109,7 +109,7 @@ export const securityChecks: readonly HealthCheck[] = [
     async ask({ certificates, now }, limit) {
       const all = await certificates()
       const remedy = all.some(answer => 'value' in answer && typeof answer.value === 'string')
-        ? `see why, on that master:  ${logOf('adminRouter')}`
+        ? `see why:  ${logsOf('adminRouter')}`
         : 'install a new certificate for Admin Router on the masters'
       const words = { saw: `valid for more than ${limit} days`, wanted: `valid for at least ${limit} days`, remedy }
       return onAnswering(all, words, askWhy, found => {

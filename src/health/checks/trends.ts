@@ -1,7 +1,7 @@
 // What got worse since earlier readings of this machine.
 import { listSome } from '../../cluster/list-some.ts'
 import { sayDuration } from '../../config/duration.ts'
-import { logOf } from '../../dcos/units.ts'
+import { logsOf } from '../../dcos/units.ts'
 import type { HealthCheck } from '../health-check.ts'
 import type { Reading } from '../history.ts'
 import { endedBadly, happened, minutesOf, readingsOf, restarts } from '../reading.ts'
@@ -101,7 +101,7 @@ export const trends: readonly HealthCheck[] = [
     source: monitoring,
     limit: { usual: 0, unit: 'lost agents' },
     wanted: 'no lost agents, unless you took them down',
-    remedy: `look for its address in the log of the leading master:  ${logOf('mesosMaster')} | grep -i removing`,
+    remedy: `look for its address in the log of the leading master:  ${logsOf('mesosMaster')} --since 24h | grep -i removing`,
     judge: counting('removed', count => `${count} agents lost`),
   }),
   overTime({
@@ -113,7 +113,7 @@ export const trends: readonly HealthCheck[] = [
     source: `${monitoring} (our own limit)`,
     limit: { usual: 0, unit: 'agents that came back' },
     wanted: 'no agents that came back, unless you restarted them',
-    remedy: `look for its address in the log of the leading master:  ${logOf('mesosMaster')} | grep -i re-registered`,
+    remedy: `look for its address in the log of the leading master:  ${logsOf('mesosMaster')} --since 24h | grep -i re-registered`,
     judge: counting('returned', count => `agents came back ${count} times`),
   }),
   overTime({

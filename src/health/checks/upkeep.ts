@@ -5,7 +5,7 @@ import { counted, listSome } from '../../cluster/list-some.ts'
 import { complainOfIam, complainOfPackages } from '../../dcos/host-complaints.ts'
 import { finishAdvice } from '../../dcos/interrupted-swap.ts'
 import type { NodeHost } from '../../dcos/node-host.ts'
-import { logOf } from '../../dcos/units.ts'
+import { logsOf } from '../../dcos/units.ts'
 import { valuesOf } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { onAllNodes, onMasters } from '../on-hosts.ts'
@@ -92,7 +92,7 @@ export const upkeep: readonly HealthCheck[] = [
     source: upgrading,
     saw: 'no copies are missing',
     wanted: 'no unavailable and no underreplicated ranges',
-    remedy: `wait until CockroachDB has copied them; if it does not:  ${logOf('iamDatabase')}`,
+    remedy: `wait until CockroachDB has copied them; if it does not:  ${logsOf('iamDatabase')}`,
     complaint: complainOfIam,
   }),
   onAllNodes({

@@ -1,7 +1,7 @@
 // Checks ZooKeeper's load: its metrics against their usual limits.
 
 import { notMeasured } from '../../base/complaint.ts'
-import { logOf, units } from '../../dcos/units.ts'
+import { logsOf, units } from '../../dcos/units.ts'
 import type { Counters } from '../../zookeeper/session/four-letter.ts'
 import { onAnswering, valuesOf } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
@@ -37,7 +37,7 @@ const atMost = ({ of, wanted, ...check }: Load): HealthCheck => ({
   },
 })
 
-const slow = `look at the disk and the load of the master:  ${logOf('zookeeper')} | grep fsync`
+const slow = `look at the disk and the load of the master:  ${logsOf('zookeeper')} --since 24h | grep fsync`
 
 const counter =
   (key: string) =>

@@ -29,13 +29,13 @@ export interface ClaimOptions {
  * @throws Claimed, or DcosctlError REFUSED if it can't be read
  */
 export async function takeClaim(
-  driving: ClaimOptions & { readonly runbook: string; readonly cluster: string },
+  driving: ClaimOptions & Pick<ClaimNode, 'runbook' | 'cluster' | 'restores'>,
 ): Promise<Claim> {
   await createZnodes(driving.session)
   return becomeDriver(driving, ({ claim, holder }) => {
     if (claim || holder) throw new Claimed(claim?.node, holder?.node)
-    const { run, runbook, cluster, who, now } = driving
-    return { format: 1, cluster, run, runbook, who, since: now().toISOString(), state: 'running', token: 0 }
+    const { run, runbook, cluster, restores, who, now } = driving
+    return { format: 1, cluster, run, runbook, restores, who, since: now().toISOString(), state: 'running', token: 0 }
   })
 }
 

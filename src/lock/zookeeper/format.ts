@@ -1,7 +1,9 @@
 // The format of dcosctl's own znodes: JSON that people can read.
+
 import { z } from 'zod'
 import { DcosctlError } from '../../base/errors.ts'
-import { plainName, runName } from '../../plan/values.ts'
+import { restoreMode } from '../../plan/types.ts'
+import { line, objectName, plainName, runName } from '../../plan/values.ts'
 
 /** `/dcosctl` belongs to dcosctl: it is never restored. */
 export const paths = {
@@ -40,8 +42,14 @@ export const claimed = {
   token,
 }
 
+/** Tells others what a restore does. One that can't be read is no reason to refuse the lock. */
+const restores = z
+  .object({ backup: objectName, only: line.max(1000), how: restoreMode })
+  .optional()
+  .catch(undefined)
+
 /** `who` is the last driver; only on its `host` can the run be resumed. */
-const claim = z.object({ ...claimed, state: z.enum(['running', 'paused']) })
+const claim = z.object({ ...claimed, state: z.enum(['running', 'paused']), restores })
 
 const holder = z.object({ ...described, token })
 

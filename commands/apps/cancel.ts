@@ -1,0 +1,26 @@
+// `dcosctl apps cancel`: ends a deployment that is stuck.
+import { Flags } from '@oclif/core'
+import { textArgument } from '../../src/cli/argument.ts'
+import { BaseCommand } from '../../src/cli/base-command.ts'
+import { planRunFlags } from '../../src/cli/run-flags.ts'
+
+export default class AppsCancel extends BaseCommand {
+  static override summary = 'Roll back or stop a deployment that is stuck.'
+  static override description =
+    'Marathon returns all apps of that deployment to their definitions from before it, and dcosctl waits until they run.'
+  static override examples = ['<%= config.bin %> apps cancel /shop/web']
+  static override args = {
+    deployment: textArgument({ description: 'id of the deployment, or of an app that it changes', required: true }),
+  }
+  static override flags = {
+    ...planRunFlags,
+    stop: Flags.boolean({ description: 'only stop it, and keep the new definitions' }),
+  }
+
+  async run() {
+    const { args, flags } = await this.parse(AppsCancel)
+    const { planCancel } = await import('../../src/apps/cancel-deployment.ts')
+    const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
+    return planAndRun(this, flags, world => planCancel(world, args.deployment, flags.stop))
+  }
+}

@@ -1,0 +1,26 @@
+// Ends a deployment of Marathon that does not end by itself.
+import { listSome } from '../src/cluster/list-some.ts'
+import type { ActionOf } from '../src/plan/actions.ts'
+import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { stage, stages, step } from '../src/plan/words.ts'
+
+export function deploymentCancelled(cluster: DcosPlan['cluster'], action: ActionOf<'cancel-deployment'>): DcosPlan {
+  const apps = listSome(action.changes.map(({ id }) => id))
+  const title = `${action.how === 'stop' ? 'Stop' : 'Roll back'} the deployment of ${apps}`
+  return {
+    format: 1,
+    runbook: 'cancel-deployment',
+    // Only lock out other short runs: an upgrade may be paused because of this deployment.
+    lock: 'reading',
+    onFailure: 'end',
+    cluster,
+    title,
+    notes: [
+      action.how === 'stop'
+        ? 'The new definitions stay, and old and new instances keep running side by side.'
+        : 'Marathon returns to the definitions from before it. An app that this deployment has created is deleted, with its volumes.',
+    ],
+    accepted: [],
+    stages: stages(stage('cancel', title, [step('cancel', `End deployment ${action.deployment}`, action)])),
+  }
+}

@@ -1,0 +1,42 @@
+// Finds deployments that do not end, why, and the last backup before each.
+import type { Deployment } from '../marathon/marathon.ts'
+import { waitingDeployments } from '../marathon/waiting-deployments.ts'
+import { leadingMarathon } from '../survey/marathon.ts'
+import { lastBackupBefore } from '../survey/newest-backup.ts'
+import type { World } from '../world/world.ts'
+
+/** The check, and its limit in minutes. Our own. */
+export const stuckAfter = { id: 'deployments-end', usual: 15 }
+
+export interface StuckDeployment {
+  readonly id: string
+  readonly since: string
+  readonly apps: readonly string[]
+  /** What it waits for, if Marathon tells. */
+  readonly why: string | undefined
+  readonly lastGoodBackup: string | undefined
+}
+
+export async function stuckDeployments(
+  world: World,
+  running: readonly Deployment[],
+): Promise<readonly StuckDeployment[]> {
+  const limit = (world.file.checks.limits[stuckAfter.id] ?? stuckAfter.usual) * 60_000
+  const old = running.filter(({ version }) => Date.now() - Date.parse(version ?? '') > limit)
+  const [first] = old.flatMap(({ version }) => version ?? []).toSorted()
+  if (first === undefined) return []
+  const [waiting, lastGoodBackup] = await Promise.all([
+    leadingMarathon(world).then(
+      ({ marathon }) => waitingDeployments(marathon, old),
+      () => [],
+    ),
+    lastBackupBefore(world, first),
+  ])
+  return old.map(({ id, version: since = first, affectedApps, affectedPods }) => ({
+    id,
+    since,
+    apps: [...affectedApps, ...affectedPods],
+    why: waiting.find(each => each.id === id)?.reason,
+    lastGoodBackup,
+  }))
+}
