@@ -109,9 +109,9 @@ describe(`a cluster with ${bestMesos()} Mesos and settings of its own`, unless(l
     const said = (text: string) => text.replaceAll(/\s+/g, ' ')
     expect(said(checked.stdout + checked.stderr)).toContain(`Mesos refuses a2: its id ${id} was marked gone at`)
     expect(said(status.stdout)).toContain('Mesos refuses a2')
-    const remedy = `sudo rm ${agentFolder}/meta/slaves/latest && sudo systemctl restart dcos-mesos-slave`
+    const remedy = `dcosctl node exec a2 --sudo -- rm ${agentFolder}/meta/slaves/latest`
     expect(said(checked.stdout + checked.stderr)).toContain(remedy)
-    await onNode(lab, 'a2', remedy)
+    await operator.dcosctl(remedy.split(' ').slice(1))
     await until('all agents are active', 60, async () => (await operator.dcosctl(['check'])).exit === 0, 1000)
   })
 

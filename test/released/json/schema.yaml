@@ -10,6 +10,16 @@
   .do: '"activate-agent"'
   .id: string
   .node: string
+<action cancel-deployment>:
+  .: object
+  .changes: array
+  .changes[]: object
+  .changes[].id: string
+  .changes[].kind: '"app" | "pod"'
+  .deployment: string
+  .do: '"cancel-deployment"'
+  .how: '"roll-back" | "stop"'
+  .within: number
 <action copy-stopped>:
   .: object
   .do: '"copy-stopped"'
@@ -198,6 +208,7 @@
   .do: '"restart-node"'
   .node: string
   .role: '"agent" | "master"'
+  .service: '"agent" | "marathon" | "mesos" | "zookeeper"'
 <action restore-subtree>:
   .: object
   .at: null | string
@@ -476,6 +487,12 @@
   .script.sha256: string
   .script.to: string
   .script.url: string
+<check service-answers>:
+  .: object
+  .answers: boolean
+  .ask: '"service-answers"'
+  .node: string
+  .service: '"agent" | "marathon" | "mesos" | "zookeeper"'
 <check store-writable>:
   .: object
   .ask: '"store-writable"'
@@ -716,8 +733,8 @@
     gets-traffic> | <check hosts-ready> | <check marathon-answers> | <check member-is-filled> | <check no-deployments> |
     <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check
     others-are-well> | <check others-can-fill> | <check ready-for-swap> | <check registrar-recovered> | <check
-    restored-data-serves> | <check script-reachable> | <check store-writable> | <check subtree-as-backup> | <check
-    zookeeper-at-rest> | <check zookeeper-quorum> | object
+    restored-data-serves> | <check script-reachable> | <check service-answers> | <check store-writable> | <check
+    subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
@@ -896,15 +913,15 @@
   .title: string
 <step>:
   .: object
-  .action:
-    <action activate-agent> | <action copy-stopped> | <action deactivate-agent> | <action delete-service-znodes> |
-    <action destroy-volumes> | <action discard-uploads> | <action drain-agent> | <action free-disk> | <action
-    lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action mark-agent-gone> | <action
-    put-app> | <action put-group> | <action put-job> | <action remove-app> | <action remove-backup> | <action
-    remove-group> | <action remove-job> | <action remove-leftover> | <action remove-named-backup> | <action
-    restart-node> | <action restore-subtree> | <action return-to-version> | <action scale-app> | <action sign-backup> |
-    <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
-    swap-data> | <action take-backup> | <action unreserve> | <action upgrade-node> | object
+  .action: <action activate-agent> | <action cancel-deployment> | <action copy-stopped> | <action deactivate-agent> |
+    <action delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action drain-agent> |
+    <action free-disk> | <action lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action
+    mark-agent-gone> | <action put-app> | <action put-group> | <action put-job> | <action remove-app> | <action
+    remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> | <action
+    remove-named-backup> | <action restart-node> | <action restore-subtree> | <action return-to-version> | <action
+    scale-app> | <action sign-backup> | <action start-after-swap> | <action start-again> | <action start-beside> |
+    <action stop-for-swap> | <action swap-data> | <action take-backup> | <action unreserve> | <action upgrade-node> |
+    object
   .action.do: string
   .id: string
   .kind: '"step"'
@@ -922,6 +939,11 @@ agent forget:
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 apps apply:
+  .: <plan> | object
+  .run: string
+  .status: '"abandoned" | "failed" | "finished" | "paused"'
+  .stop: <stop>
+apps cancel:
   .: <plan> | object
   .run: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
@@ -1096,8 +1118,7 @@ backup prune:
   .copies[].decisions[].because: string
   .copies[].decisions[].isKept: boolean
   .copies[].error: object
-  .copies[].error.code:
-    '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+  .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
     "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
@@ -1340,8 +1361,7 @@ backup verify:
   .copies[].drilled.znodes: number
   .copies[].drilled.zxid: string
   .copies[].error: object
-  .copies[].error.code:
-    '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
+  .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
     "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
   .copies[].error.exit: number
   .copies[].error.next: array
@@ -1763,8 +1783,7 @@ node list:
   .nodes[].name: string
   .nodes[].reason: string
   .nodes[].role: '"agent" | "master"'
-  .nodes[].state:
-    '"active" | "deactivated" | "drained" | "draining" | "in maintenance" | "not active" | "not registered"
+  .nodes[].state: '"active" | "deactivated" | "drained" | "draining" | "in maintenance" | "not active" | "not registered"
     | "unreachable"'
   .nodes[].used: null | object
   .nodes[].used.cpus: number
@@ -1823,11 +1842,15 @@ run list:
   .lock.value.driver.host: string
   .lock.value.driver.pid: number
   .lock.value.driver.user: string
+  .lock.value.restores: object
+  .lock.value.restores.backup: string
+  .lock.value.restores.how: '"merge" | "mirror" | "overwrite"'
+  .lock.value.restores.only: string
   .lock.value.run: string
   .lock.value.runbook: string
   .lock.value.since: string
   .lock.value.state: '"paused" | "running" | "taking"'
-  .lock.value.where: '"ZooKeeper" | "the masters'' disks"'
+  .lock.value.where: "\"ZooKeeper\" | \"the masters' disks\""
   .lock.value.who: object
   .lock.value.who.host: string
   .lock.value.who.pid: number
@@ -1950,6 +1973,8 @@ status:
   .agents.last.value.refusals[].why: string
   .agents.last.value.refused: array
   .agents.last.value.refused[]: string
+  .agents.last.value.twice: array
+  .agents.last.value.twice[]: string
   .agents.last.value.unreachable: array
   .agents.last.value.unreachable[]: object
   .agents.last.value.unreachable[].deactivated: boolean
@@ -1966,6 +1991,7 @@ status:
   .agents.last.value.used.memory: number
   .agents.noLogin: array
   .agents.noLogin[]: string
+  .agents.remedy: string
   .agents.trouble: string
   .agents.value: object
   .agents.value.active: number
@@ -1984,6 +2010,8 @@ status:
   .agents.value.refusals[].why: string
   .agents.value.refused: array
   .agents.value.refused[]: string
+  .agents.value.twice: array
+  .agents.value.twice[]: string
   .agents.value.unreachable: array
   .agents.value.unreachable[]: object
   .agents.value.unreachable[].deactivated: boolean
@@ -2012,10 +2040,19 @@ status:
   .apps.last.value.deploying.apps[]: string
   .apps.last.value.deploying.deployments: number
   .apps.last.value.pods: number
+  .apps.last.value.stuck: array
+  .apps.last.value.stuck[]: object
+  .apps.last.value.stuck[].apps: array
+  .apps.last.value.stuck[].apps[]: string
+  .apps.last.value.stuck[].id: string
+  .apps.last.value.stuck[].lastGoodBackup: string
+  .apps.last.value.stuck[].since: string
+  .apps.last.value.stuck[].why: string
   .apps.last.value.unhealthy: array
   .apps.last.value.unhealthy[]: string
   .apps.noLogin: array
   .apps.noLogin[]: string
+  .apps.remedy: string
   .apps.trouble: string
   .apps.value: object
   .apps.value.all: number
@@ -2026,6 +2063,14 @@ status:
   .apps.value.notWell: array
   .apps.value.notWell[]: string
   .apps.value.pods: number
+  .apps.value.stuck: array
+  .apps.value.stuck[]: object
+  .apps.value.stuck[].apps: array
+  .apps.value.stuck[].apps[]: string
+  .apps.value.stuck[].id: string
+  .apps.value.stuck[].lastGoodBackup: string
+  .apps.value.stuck[].since: string
+  .apps.value.stuck[].why: string
   .apps.value.unhealthy: array
   .apps.value.unhealthy[]: string
   .backup: object
@@ -2046,12 +2091,17 @@ status:
   .backup.last.value.newest.isOutdated: boolean
   .backup.last.value.newest.limits: array
   .backup.last.value.newest.limits[]: string
+  .backup.last.value.newest.znodes: number
   .backup.last.value.passedOver: array
   .backup.last.value.passedOver[]: object
   .backup.last.value.passedOver[].backup: string
   .backup.last.value.passedOver[].why: string
+  .backup.last.value.shrunk: object
+  .backup.last.value.shrunk.before: string
+  .backup.last.value.shrunk.says: string
   .backup.noLogin: array
   .backup.noLogin[]: string
+  .backup.remedy: string
   .backup.trouble: string
   .backup.value: object
   .backup.value.apps: null | object
@@ -2066,11 +2116,15 @@ status:
   .backup.value.newest.isOutdated: boolean
   .backup.value.newest.limits: array
   .backup.value.newest.limits[]: string
+  .backup.value.newest.znodes: number
   .backup.value.passedOver: array
   .backup.value.passedOverCount: number
   .backup.value.passedOver[]: object
   .backup.value.passedOver[].backup: string
   .backup.value.passedOver[].why: string
+  .backup.value.shrunk: object
+  .backup.value.shrunk.before: string
+  .backup.value.shrunk.says: string
   .causes: array
   .causes[]: object
   .causes[].explains: array
@@ -2098,6 +2152,7 @@ status:
   .checks.last.value.failed[].unknown: boolean
   .checks.noLogin: array
   .checks.noLogin[]: string
+  .checks.remedy: string
   .checks.trouble: string
   .checks.value: object
   .checks.value.all: number
@@ -2117,6 +2172,7 @@ status:
   .claim.last.value: null | string
   .claim.noLogin: array
   .claim.noLogin[]: string
+  .claim.remedy: string
   .claim.trouble: string
   .claim.value: null | string
   .cluster: object
@@ -2132,6 +2188,7 @@ status:
   .lock.last.value: null | string
   .lock.noLogin: array
   .lock.noLogin[]: string
+  .lock.remedy: string
   .lock.trouble: string
   .lock.value: null | string
   .lostLogs: array
@@ -2151,6 +2208,7 @@ status:
   .masters[].marathon.last.value: string
   .masters[].marathon.noLogin: array
   .masters[].marathon.noLogin[]: string
+  .masters[].marathon.remedy: string
   .masters[].marathon.trouble: string
   .masters[].marathon.value: string
   .masters[].mesos: object
@@ -2163,6 +2221,7 @@ status:
   .masters[].mesos.last.value: string
   .masters[].mesos.noLogin: array
   .masters[].mesos.noLogin[]: string
+  .masters[].mesos.remedy: string
   .masters[].mesos.trouble: string
   .masters[].mesos.value: string
   .masters[].mesos.was: string
@@ -2177,6 +2236,7 @@ status:
   .masters[].version.last.value: string
   .masters[].version.noLogin: array
   .masters[].version.noLogin[]: string
+  .masters[].version.remedy: string
   .masters[].version.trouble: string
   .masters[].version.value: string
   .masters[].zookeeper: object
@@ -2189,6 +2249,7 @@ status:
   .masters[].zookeeper.last.value: string
   .masters[].zookeeper.noLogin: array
   .masters[].zookeeper.noLogin[]: string
+  .masters[].zookeeper.remedy: string
   .masters[].zookeeper.trouble: string
   .masters[].zookeeper.value: string
   .next: array
@@ -2206,6 +2267,7 @@ status:
   .nightly.last.value.problems[]: string
   .nightly.noLogin: array
   .nightly.noLogin[]: string
+  .nightly.remedy: string
   .nightly.trouble: string
   .nightly.value: null | object
   .nightly.value.cron: string
