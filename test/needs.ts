@@ -24,7 +24,7 @@ export function notInstalled(programs: readonly string[]): string | undefined {
   return missing.length === 0 ? undefined : `not installed: ${missing.join(', ')}`
 }
 
-const leftToCi = 'is optional and not installed (.ci/run installs it)'
+const leftToCi = 'is optional and not installed (.ci/run installs it with micromamba)'
 
 /** The reason where a program is missing that bin/test does not install. Only CI counts that as a failure. */
 export const optional = (program: string): string => `${program} ${leftToCi}`
