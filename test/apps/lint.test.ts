@@ -417,3 +417,30 @@ test('no definition, however odd, breaks a rule', () => {
     { numRuns: 500 },
   )
 })
+
+describe('a template', () => {
+  const errorsOf = (definition: unknown) =>
+    findingsOf(definition, 'unknown').flatMap(({ severity, path }) => (severity === 'error' ? path : []))
+  const app = { id: '/web', cmd: 'serve' }
+  const healthChecks = [{ protocol: 'MESOS_HTTP', portIndex: 1 }]
+
+  test.each([
+    { id: '/web', container: '{{container}}' },
+    { ...app, container: { type: '{{engine}}', docker: { image: 'web:1', network: 'BRIDGE' } } },
+    { ...app, portDefinitions: '{{ports}}', healthChecks },
+    { ...app, networks: [{ mode: '{{mode}}' }], ports: [0, 0], healthChecks },
+    { ...app, portDefinitions: [{ name: '{{name}}' }], readinessChecks: [{ portName: 'http' }] },
+    { ...app, secrets: '{{secrets}}', env: { KEY: { secret: 'key' } } },
+    { ...app, unreachableStrategy: { inactiveAfterSeconds: 300, expungeAfterSeconds: '{{seconds}}' } },
+    { id: '/{{stage}}/shop', apps: [{ ...app, id: 'web', dependencies: ['db'] }] },
+    { ...app, ports: ['$port', '$(port)', '((port))', '__PORT__', '#{port}'] },
+  ])('has no error that its values could remove: %j', definition => {
+    expect(errorsOf(definition)).toEqual([])
+  })
+
+  test('keeps the errors that no value could remove', () => {
+    const wrong = { ...app, args: ['serve'], portDefinitions: [{ port: '{{port}}' }], healthChecks }
+
+    expect(errorsOf(wrong)).toEqual(['args', 'healthChecks[0].portIndex'])
+  })
+})

@@ -56,12 +56,36 @@ function runningIn(cluster: LiveCluster | undefined): ReadonlyMap<string, AppOrP
   return index
 }
 
+const withPorts = ['container', 'healthChecks', 'readinessChecks', 'check']
+
+/** What can't be judged while a placeholder stands in such a place. '' is the definition as a whole. */
+const decidedBy: readonly (readonly [place: RegExp, fields: readonly string[]])[] = [
+  [/^container(\.docker|\.type)?$/, ['', 'gpus', ...withPorts]],
+  [/^(networks(\.\d+(\.mode|\.name)?)?|container\.docker\.network)$/, withPorts],
+  [/(^ports|^portDefinitions|\.portMappings)(\.\d+)?$/, withPorts],
+  [/(^portDefinitions|\.portMappings)\.\d+\.name$/, ['readinessChecks']],
+  [/^secrets$/, ['env', 'environment', 'container', 'containers', 'volumes']],
+  [/^unreachableStrategy\./, ['unreachableStrategy']],
+]
+
+function undecidedFields({ top, group }: PlacedObjection['of'], objections: readonly Objection[]): ReadonlySet<string> {
+  const places = objections
+    .filter(({ path }) => isTemplate(top.at(...path).text ?? ''))
+    .map(({ path }) => path.join('.'))
+  return new Set([
+    ...decidedBy.flatMap(([place, fields]) => (places.some(one => place.test(one)) ? fields : [])),
+    ...(isTemplate(group ?? '') ? ['dependencies'] : []),
+  ])
+}
+
 /** Without placeholders of templates, and without what only follows from a value of the wrong type. */
 function placed(of: PlacedObjection['of'], objections: readonly Objection[]): readonly PlacedObjection[] {
   const fieldOf = ({ path }: Objection) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
   const malformed = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))
+  const undecided = undecidedFields(of, objections)
   const follows = (each: Objection) =>
-    !['malformed', 'unknown', 'breaks'].includes(each.is) && malformed.has(fieldOf(each))
+    !['malformed', 'unknown', 'breaks'].includes(each.is) &&
+    (malformed.has(fieldOf(each)) || undecided.has(String(each.path[0] ?? '')))
   const isFilledIn = ({ is, at, path }: PlacedObjection) => {
     const parts = path.includes('constraints') ? [...at.items, at.at('operator'), at.at('value')] : []
     const role = path.includes('acceptedResourceRoles') ? [of.top.at('role')] : []

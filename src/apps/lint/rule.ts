@@ -46,4 +46,5 @@ export const everyContainer =
     containers.flatMap(find)
 
 /** Placeholders of templates, which are filled in before Marathon sees them. */
-export const isTemplate = (text: string): boolean => /\$\{|\{\{|<[^<>]+>|%\w+%|@\w+@|\$[A-Z]/.test(text)
+export const isTemplate = (text: string): boolean =>
+  /\$\{|\{\{|<[^<>]+>|%\w+%|@\w+@|\$[A-Z]|^\$\w+$|\$\([\w.]+\)|#\{|\(\([\w.-]+\)\)|__[A-Z_]{1,64}__/.test(text)
