@@ -1,10 +1,12 @@
 // Compares two sets of app definitions, without showing values that may be secret.
 
+import { DcosctlError } from '../base/errors.ts'
 import { withWorld } from '../lock/with-world.ts'
 import type { AppOrPod } from '../marathon/apps-in-groups.ts'
 import { type AppsAndGroups, differingSettings } from '../marathon/apps-in-groups.ts'
-import { differingFields } from '../marathon/definition.ts'
+import { asMarathonShows, differingFields } from '../marathon/definition.ts'
 import { groupsAround } from '../marathon/ids.ts'
+import { servicePortsIn } from '../marathon/rules/networks.ts'
 import { possibleRoles } from '../marathon/rules/roles.ts'
 import { dcosSettings, type MarathonSettings, withGroups } from '../marathon/rules/settings.ts'
 import { paint } from '../output/terminal.ts'
@@ -26,19 +28,45 @@ export async function diffSources(
 ): Promise<AppsDiff> {
   if (isPathOfApps(before) && isPathOfApps(after))
     return diffApps(await readAppFiles([before]), await readAppFiles([after]))
+  // No backup has such a name, and an error about the cluster would hide the typo.
+  const missing = [before, after].find(name => /\/|\.(json|ya?ml)$/.test(name) && !isPathOfApps(name))
   return withWorld(flags, async world =>
     diffApps(await appsFrom(world, before, flags.identity), await appsFrom(world, after, flags.identity)),
-  )
+  ).catch((error: unknown) => {
+    if (missing === undefined || !(error instanceof DcosctlError)) throw error
+    throw new DcosctlError(error.code, {
+      what: `There is no file or folder ${missing}.`,
+      next: ['name a file, a folder, a backup, "latest" or "live"'],
+    })
+  })
 }
 
 type Side = AppsAndGroups & { readonly settings?: MarathonSettings }
+
+/** Then its role and its service ports may be Marathon's choice. Marathon always shows these fields. */
+const mayBeAnswer = ({ kind, definition }: AppOrPod): boolean =>
+  (kind === 'app' ? ['backoffFactor', 'upgradeStrategy', 'requirePorts'] : ['executorResources']).every(
+    name => name in definition,
+  ) || definition.version !== undefined
+
+/** Fields in which somebody now asks for a service port that the app may not have. */
+function withNewServicePorts(before: AppOrPod, after: AppOrPod): readonly string[] {
+  if (mayBeAnswer(after)) return []
+  const portsOf = ({ kind, definition }: AppOrPod) => servicePortsIn(asMarathonShows(kind, definition))
+  const known = new Set([0, ...portsOf(before).map(({ number }) => number)])
+  return portsOf(after).flatMap(({ number, path }) => (known.has(number) ? [] : String(path[0])))
+}
 
 /** What one side doesn't say about a group, the other one decides. */
 function withRoles(side: Side, other: Side): readonly AppOrPod[] {
   const known = side.settings ?? other.settings
   const settings = withGroups(known ?? dcosSettings, [...other.groups, ...side.groups])
+  const answers = new Set(other.apps.filter(mayBeAnswer).map(({ id }) => id))
   return side.apps.map(app => {
-    const isKnown = known !== undefined || settings.enforceRole.get(groupsAround(app.id)[0] ?? '')
+    const isKnown =
+      known !== undefined ||
+      !(answers.has(app.id) || mayBeAnswer(app)) ||
+      settings.enforceRole.get(groupsAround(app.id)[0] ?? '')
     const role = app.definition.role ?? (isKnown ? possibleRoles(app.id, settings)[0] : null)
     return { ...app, definition: { ...app.definition, role } }
   })
@@ -55,10 +83,13 @@ export function diffApps(one: Side, other: Side): AppsDiff {
   const [before, after] = [withRoles(one, other), withRoles(other, one)]
   const settings = one.settings ?? other.settings
   const [olds, news] = [byId(before), byId(after)]
-  const changed = before.flatMap(({ id, kind, definition }) => {
+  const changed = before.flatMap(old => {
+    const { id, kind, definition } = old
     const now = news.get(id)
     if (!now) return []
-    const fields = now.kind === kind ? differingFields(kind, now.definition, definition, settings) : ['kind']
+    if (now.kind !== kind) return [{ id, fields: ['kind'] }]
+    const differing = differingFields(kind, now.definition, definition, settings)
+    const fields = [...new Set([...differing, ...withNewServicePorts(old, now)])].toSorted()
     return fields.length > 0 ? [{ id, fields }] : []
   })
   return {

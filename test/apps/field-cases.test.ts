@@ -96,3 +96,28 @@ test.each([
     { rule: 'broken-file', message: expect.stringContaining(message) },
   ])
 })
+
+test.each([
+  [{ ports: [0] }, { ports: [10_005] }, ['portDefinitions']],
+  [{ ports: [10_001, 0] }, { ports: [0, 10_002] }, ['portDefinitions']],
+  [{ ports: [10_005] }, { ports: [0] }, []],
+  [{}, { role: 'slave_public' }, ['role']],
+  [{ role: 'slave_public' }, {}, ['role']],
+  [{}, { role: 'shop' }, []],
+])('a file that is edited from %j to %j changes %j', async (before, after, fields) => {
+  const written = async (more: Record<string, unknown>) => {
+    const file = join(scratch(), 'web.json')
+    await writeFile(file, JSON.stringify({ id: '/shop/web', cmd: 'serve', ...more }))
+    return file
+  }
+
+  const { changed } = await diffSources(await written(before), await written(after), { config: fixture('none.yaml') })
+
+  expect(changed.flatMap(app => app.fields)).toEqual(fields)
+})
+
+test('a mistyped file is named, not the cluster file that nobody needs', async () => {
+  await expect(diffSources(fixture('pod.json'), 'pdo.json', { config: fixture('none.yaml') })).rejects.toThrow(
+    'There is no file or folder pdo.json.',
+  )
+})
