@@ -10,6 +10,7 @@ import { textColumns, wrap } from '../plan/wrap.ts'
 import type { Content } from '../store/content.ts'
 import type { ExaminedBackup, ExaminedBackups } from '../store/evidence.ts'
 import type { Manifest } from '../store/manifest.ts'
+import { sayLost } from '../store/reliable.ts'
 import { type Signed, saySigned } from '../store/signed.ts'
 import type { SeenRecord } from '../store/verified.ts'
 import { highestOf } from '../store/verified-after.ts'
@@ -24,7 +25,9 @@ const levelOf = ({ levels }: Manifest): string => (levels.stored ? 'stored' : 'd
 function latestVerification(verified: SeenRecord | undefined): string | undefined {
   if (!verified) return undefined
   const { failed, signed } = verified
-  const who = signed.by === 'trusted' ? '' : ", signed by somebody you don't trust"
+  // Signing a backup of 0.1 does not sign what was recorded about it.
+  const doubt = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
+  const who = signed.by === 'trusted' ? '' : doubt
   if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${who}`
   const highest = highestOf(verified)
   return highest && `${highest.level} ${highest.at.slice(0, 10)}${who}`
@@ -62,6 +65,8 @@ export function backupTable(
   lines.push(...limitLines(whole, running), ...signerLines(examined))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
   for (const { backup, why } of damaged) lines.push(`Damaged: ${backup}: ${why}`)
+  for (const { backup, lost = [] } of examined)
+    if (lost.length > 0) lines.push(...wrap(`Damaged: ${backup}: ${sayLost(lost)}`, textColumns, '  '))
   for (const { backup, clusterId } of foreign) lines.push(`From another cluster: ${backup} (${clusterId})`)
   for (const { backup, lastWrite, bytes } of leftovers) {
     lines.push(

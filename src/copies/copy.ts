@@ -8,7 +8,7 @@ import { type ExaminedBackups, examineBackups } from '../store/evidence.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { whyUnreliable } from '../store/reliable.ts'
 import { StoreError } from '../store/store.ts'
-import { copyNames, inStore, storeNames } from '../world/stores.ts'
+import { adviceFor, copyNames, inStore, storeNames } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { missingBackups } from './missing.ts'
 
@@ -57,6 +57,9 @@ export async function copyMissing(
     ),
     ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
     ...[...unreliableIn(source)].map(([backup, why]) => `${backup} is not copied: ${why}.`),
+    ...(source.examined.some(({ signed }) => signed.by === 'nobody')
+      ? [adviceFor(from, "If they are yours, sign them:  dcosctl backup sign --all --reason '…'")]
+      : []),
   ]
   const { what, next } = sayFailedCopies(results)
   const again = `then try again:  dcosctl backup copy${from === mainStore ? '' : ` --from ${from}`}`

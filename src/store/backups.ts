@@ -144,6 +144,8 @@ interface Folder {
   readonly manifestBytes: number
   readonly lastWrite: Date
   readonly bytes: number
+  /** Of the objects that are not empty. */
+  readonly names: Set<string>
   readonly hasSignature: boolean
   readonly hasRecord: boolean
   /** When a restore last read it. */
@@ -168,8 +170,11 @@ async function foldersOf(store: Store, cluster: string): Promise<readonly Folder
     if (key.startsWith(recordKey(cluster, name.replace(/\.json.*/, '')))) records.set(key, modified)
     if (name === '' || !(before || isBackupId(backup))) return
     const isManifest = bytes > 0 && name === manifestName
+    const names = before?.names ?? new Set<string>()
+    if (bytes > 0) names.add(name)
     folders.set(backup, {
       backup,
+      names,
       written: isManifest ? modified : before?.written,
       manifestBytes: isManifest ? bytes : (before?.manifestBytes ?? 0),
       lastWrite: before && before.lastWrite > modified ? before.lastWrite : modified,

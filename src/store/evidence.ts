@@ -43,7 +43,10 @@ export async function examineBackups(
     ])
     if (signed.by === 'trusted') known.signed.set(backup, signed)
     const isReadBack = manifest.levels.stored
-    found.set(backup, { backup, manifest, written, signed, verified, isReadBack, hasArchivedObjects, restored })
+    const lost = manifest.objects
+      .filter(({ name, bytes }) => bytes > 0 && !folder.names.has(name))
+      .map(({ name }) => name)
+    found.set(backup, { backup, manifest, written, signed, verified, isReadBack, lost, hasArchivedObjects, restored })
   })
   return { ...backups, examined: backups.whole.flatMap(({ backup }) => found.get(backup) ?? []) }
 }

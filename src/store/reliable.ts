@@ -1,4 +1,5 @@
 // Decides which backups are proven good, so that older ones may be removed. Pure.
+import { listSome } from '../cluster/list-some.ts'
 import { takenAt } from './manifest.ts'
 import { type Signed, saySigned } from './signed.ts'
 import type { SeenRecord } from './verified.ts'
@@ -12,6 +13,8 @@ export interface Evidence {
   /** When the store received its manifest, by the store's own clock. */
   readonly written: Date
   readonly verified: SeenRecord | undefined
+  /** Objects of its manifest that the store lists as empty, or not at all. */
+  readonly lost?: readonly string[]
 }
 
 /** Milliseconds between the clocks of control host and store. S3 refuses requests beyond this. */
@@ -27,7 +30,7 @@ export interface Unreliable {
 
 /** Undefined if it counts. Only a person may remove a backup that does not. */
 export function whyUnreliable(
-  { backup, signed, isReadBack, written, verified }: Evidence,
+  { backup, signed, isReadBack, written, verified, lost = [] }: Evidence,
   now: Date,
 ): Unreliable | undefined {
   if (signed.by === 'bad-signature') return { brief: 'badly signed', why: saySigned(signed), isDamaged: true }
@@ -43,10 +46,13 @@ export function whyUnreliable(
     const { at, level, why } = known.failed
     return { brief: 'damaged', why: `verifying it failed at ${at} (${level}): ${why}`, isDamaged: true }
   }
+  if (lost.length > 0) return { brief: 'damaged', why: sayLost(lost), isDamaged: true }
   if (!isReadBack && Object.keys(known?.reached ?? {}).length === 0)
     return { brief: 'never verified', why: 'it was never read back from the store' }
   return undefined
 }
+
+export const sayLost = (objects: readonly string[]): string => `the store has lost ${listSome(objects)}`
 
 const unsigned = {
   nobody: 'not signed',

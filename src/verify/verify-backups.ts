@@ -12,7 +12,9 @@ import { refuseWhileBusy } from '../lock/session.ts'
 import { Busy } from '../lock/zookeeper/errors.ts'
 import { progressLine } from '../output/progress-line.ts'
 import { toStderr } from '../output/terminal.ts'
+import { backupFolder } from '../store/backup-folder.ts'
 import { examineBackups } from '../store/evidence.ts'
+import { isBackupId } from '../store/manifest.ts'
 import { WrongIdentity } from '../store/open-object.ts'
 import { isArchived } from '../store/store.ts'
 import type { VerifiedLevel } from '../store/verified.ts'
@@ -56,7 +58,25 @@ export function verifyStores(world: World, named: string | undefined, typed: Typ
     zookeeperHome: typed['zookeeper-home'],
     record: !typed['no-record'],
   }
-  return inEveryStore(world, typed.store, one => verifyBackups(one, named, flags))
+  return inEveryStore(world, typed.store, async one => {
+    const isCopy = one !== world
+    if (isCopy && named !== undefined && isBackupId(named)) await refuseIfNotCopied(one, named)
+    return verifyBackups(one, named, flags)
+  })
+}
+
+/** A backup that was never copied is not a damaged one. @throws DcosctlError CHECK_FAILED */
+async function refuseIfNotCopied(world: World, backup: string): Promise<void> {
+  const store = await world.store()
+  for await (const _ of store.list(backupFolder(world.file.cluster, backup))) return
+  throw new DcosctlError('CHECK_FAILED', {
+    what: `There is no copy of ${backup}.`,
+    state: 'Nothing was verified.',
+    next: [
+      'copy what your retention rules keep:  dcosctl backup copy',
+      'or verify only the original: use  --store main',
+    ],
+  })
 }
 
 /** Damage is an answer, not an error. @throws DcosctlError USAGE, REFUSED, CHECK_FAILED */

@@ -54,7 +54,7 @@ test('neither expired backups nor unsigned ones are copied', async () => {
   const { main, offsite, world, copy, names } = await twoStores(2)
   const unsigned = await takeBackupAt(main, world.file.cluster, '2026-11-23T02', { signedBy: 'nobody' })
 
-  expect((await copy()).text).toContain(`${unsigned} is not copied: not signed.`)
+  expect((await copy()).text).toContain(`${unsigned} is not copied: not signed.\nIf they are yours, sign them:`)
   expect(await names(offsite)).toEqual([second, third])
 })
 
@@ -86,6 +86,44 @@ test('verify finds a damaged copy, and advice leaves the good one alone', async 
     state: expect.stringContaining('Store main: Succeeded.'),
   })
   expect((await copy()).ending?.next[0]).toContain(`backup remove ${third} --store offsite`)
+})
+
+test('verify does not call a backup damaged that was never copied', async () => {
+  const { world } = await twoStores()
+  const flags = { level: 'stored', open: false, drill: false, all: false, 'no-record': true } as const
+
+  expect((await verifyStores(world, first, flags)).ending).toMatchObject({
+    exitCode: 3,
+    message: `Store offsite: There is no copy of ${first}.`,
+  })
+})
+
+test.for([
+  ['gone', (file: string) => rmSync(file)],
+  ['empty', (file: string) => writeFileSync(file, '')],
+] as const)('a backup whose object is %s is no good copy, and no reason to delete an older one', async ([, lose]) => {
+  const { main, world, copy } = await twoStores(1)
+  await copy()
+  lose(join(main.where, 'orchard', third, 'mesos/state.json.zst'))
+
+  expect((await pruneStores(world, { plan: true })).json).toMatchObject({
+    decisions: [
+      { backup: first, isKept: false },
+      { backup: second, isKept: true },
+    ],
+  })
+  const { text } = await backupList(world, undefined)
+  expect(text).toContain(`Damaged: ${third}: the store has lost mesos/state.json.zst`)
+  expect(text).toContain(`Store main lacks a good copy of ${third}`)
+})
+
+test('a verification that 0.1 recorded is not said to be signed by a stranger', async () => {
+  const { main, world } = await twoStores()
+  await verifyStores(world, third, { level: 'stored', open: false, drill: false, all: false, 'no-record': false })
+  const file = join(main.where, 'orchard/verified', `${third}.json`)
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), signature: undefined }))
+
+  expect((await backupList(world, 'main')).text).toMatch(/\(unsigned\s+record\)/)
 })
 
 test('an emptied main store costs the second one nothing, and is filled from it', async () => {
