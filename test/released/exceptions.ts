@@ -54,6 +54,12 @@ export const exceptions: readonly Exception[] = [
     word: 'exits with 3',
     reason: 'With exit 0, nobody learned that a part was missing until it was needed.',
   },
+  {
+    releases: ['b3218cff'],
+    what: 'the findings of apps lint',
+    word: '`apps lint`',
+    reason: 'It passed most definitions that Marathon refuses, so they failed only when they were deployed.',
+  },
 ]
 
 /** `found` begins with the command and the place. */
