@@ -65,6 +65,7 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
 
   const store: Store = {
     where,
+    requireCredentials: () => told("can't log in", async () => void (await client.config.credentials())),
     async put(key, body) {
       const to = at(key)
       let failure: { readonly ofBody: unknown } | undefined

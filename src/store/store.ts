@@ -65,6 +65,8 @@ export interface Store {
    * Returns a sentence for each guarantee of this interface that the store lacks.
    */
   check(): Promise<readonly string[]>
+  /** Throws if this host has none. Does not ask the server. */
+  requireCredentials?(): Promise<void>
 }
 
 export type StoreTrouble =

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { planBackup } from '../../backup/plan.ts'
 import { prepareSignature } from '../../backup/signature-notes.ts'
 import type { WayFlags } from '../../backup/ways.ts'
-import { because, type DcosctlError } from '../../base/errors.ts'
+import { because, DcosctlError, remedyOf } from '../../base/errors.ts'
 import type { Report } from '../../cli/base-command.ts'
 import { clusterFilePlaces, loadClusterFile } from '../../config/load.ts'
 import type { ClusterFile } from '../../config/schema.ts'
@@ -83,6 +83,7 @@ async function backUpAndNotify(
   const watched = await withNotifications(watching, async begin => {
     if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
     return withWorldOf(file, async world => {
+      if (!flags.unattended) await requireCredentials(world)
       await abandonCrashedBackups(world)
       const take = async () => {
         begin()
@@ -95,4 +96,12 @@ async function backUpAndNotify(
   })
   if (!watched.left) throw watched.ending
   return watched
+}
+
+/** The run would retry for minutes. That is right at night, when a source of credentials may come back. */
+async function requireCredentials(world: World): Promise<void> {
+  await (await world.store()).requireCredentials?.().catch((cause: unknown) => {
+    const next = [remedyOf(cause) ?? []].flat()
+    throw new DcosctlError('FAILED', { what: `${because(cause)}.`, state: 'No backup was taken.', next, cause })
+  })
 }
