@@ -117,8 +117,9 @@ exec env -i PATH=/usr/sbin:/usr/bin:/bin LD_PRELOAD=${library()} FAKETIME='+0 x$
           .filter(name => !name.startsWith('.'))
           .toSorted()
           .map(name => readFileSync(join(at('mail'), name), 'utf8')),
+      // Root needs no sudo. This machine may have none, and its secure_path has no dcosctl.
       type: line =>
-        lab.exec([...enter, 'sh', '-c', `cd ${folder}; ${line}`], {
+        lab.exec([...enter, 'sh', '-c', `sudo() { "$@"; }; cd ${folder}; ${line}`], {
           env: { ...usual, PATH: `${join(repository, 'bin')}:${usual.PATH}` },
           cwd: folder,
         }),

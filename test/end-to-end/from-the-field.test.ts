@@ -141,6 +141,17 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
     expect(await output('check', 'znode-size')).toMatch(/warning .*700 KB in \/marathon\/state\/large/i)
   })
 
+  test('a backup without credentials for S3 fails at once, and says where they go', async () => {
+    operator.writeFile({ store: { s3: { bucket: 'backups', endpoint: 'http://127.0.0.1:1', pathStyle: true } } })
+    onTestFinished(() => operator.writeFile({}))
+    const runs = operator.runs()
+
+    const result = await operator.dcosctl(['backup'], { env: { AWS_EC2_METADATA_DISABLED: 'true' } })
+
+    expect(result).toMatchObject({ exit: 4, stderr: expect.stringContaining('set AWS_ACCESS_KEY_ID') })
+    expect(operator.runs()).toEqual(runs)
+  })
+
   async function failAtStart(nodes: readonly string[], unit: string, message: string): Promise<void> {
     const dropIn = `/etc/systemd/system/${unit}.service.d`
     const restart = `systemctl daemon-reload; systemctl restart ${unit} || true`
@@ -157,7 +168,9 @@ describe('as people have it', unless(notInstalled(['script']) ?? labUnavailable(
     await failAtStart(mastersOf(lab), 'dcos-marathon', 'Migration Failed: Migration is already in progress')
 
     for (const command of ['check', 'status'])
-      expect(await output(command)).toContain('does not start: dcosctl node logs --masters --unit dcos-marathon')
+      expect(await output(command)).toMatch(
+        /Migration is already in progress.*dcosctl node logs \S+ --unit dcos-marathon/,
+      )
   })
 
   test('a ZooKeeper that waits for the clock is neither restarted nor rebuilt', async () => {
