@@ -11,7 +11,7 @@ export const serviceAnswers: Ask<'service-answers'> = async ({ node, service, an
   const silence = await silenceOf(world, node, service)
   const [saw, wanted] = [silence ?? 'it answers', answers ? 'an answer' : 'no answer']
   if (answers === (silence === undefined)) return { well: true, saw, wanted }
-  const safely = `restart what works with all checks:  dcosctl node restart ${node} --reason '…'`
+  const safely = `if you still want to, restart all its services, with health checks:  dcosctl node restart ${node} --reason '…'`
   return { well: false, saw, wanted, remedy: answers ? 'find the cause:  dcosctl status' : safely }
 }
 

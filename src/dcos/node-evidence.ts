@@ -12,13 +12,20 @@ export type WatchedService = (typeof services)[number]
 const damage =
   'Unable to load database|CRC check failed|Unreasonable length|Not able to find valid snapshots|Corruption:'
 
+const noAccess = 'Permission denied|Cannot write to (data|snap) directory'
+const portInUse = 'Address already in use|EADDRINUSE'
+const ofHost = `No space left on device|Read-only file system|Input/output error|${noAccess}|OutOfMemoryError|Time is not synchronized`
+
 /** Lines of a log that name a cause, the most telling first. Stack traces and what follows from a cause are left out. */
 const telling = [
-  'No space left on device|Read-only file system|Input/output error|Permission denied|OutOfMemoryError|Time is not synchronized',
+  ofHost,
   damage,
-  'Address already in use|EADDRINUSE|Incompatible agent info|Migration is already in progress|EXIT with status|Check failed|Failed at step',
+  `${portInUse}|Incompatible agent info|Migration is already in progress|EXIT with status|Check failed|Failed at step`,
   'FATAL|ERROR|Error|Exception|[Ff]ailed to',
 ]
+
+/** With a slash, which follows a link to another disk. */
+export const zookeeperFolders: string = `${zookeeperData.root}/snapshot/ ${zookeeperTransactions}/`
 
 const certificates = ['root', 'client'].map(name => `${dcosData}/exhibitor-tls-artifacts/${name}-cert.pem`)
 
@@ -51,12 +58,22 @@ fullDisks "$(mesosFolder $role)" | while read -r free mount; do
   done
 done
 frozen=$(grep -ls '^State:.[Tt]' /proc/[0-9]*/status)
+listening=$(timeout 3 ss -ltnp 2>/dev/null)
 for each in $wanted; do
   unit=\${each%:*}
-  shown=$(timeout 3 systemctl show -p ActiveState,SubState,NRestarts,ExecMainStartTimestampMonotonic,InactiveEnterTimestampMonotonic "$unit" 2>/dev/null)
+  shown=$(timeout 3 systemctl show -p User,ActiveState,SubState,NRestarts,ExecMainStartTimestampMonotonic,InactiveEnterTimestampMonotonic "$unit" 2>/dev/null)
   echo "unit $unit="$shown
   for status in $frozen; do grep -qs "/$unit.service" "\${status%/*}/cgroup" && echo "frozen $unit=yes"; done
-  grep -qs ":\${each#*:} 0*:0000 0A" /proc/net/tcp /proc/net/tcp6 && continue
+  if grep -qs ":\${each#*:} 0*:0000 0A" /proc/net/tcp /proc/net/tcp6; then
+    port=$((0x\${each#*:}))
+    pid=$(echo "$listening" | awk -v port=$port '$4 ~ ":" port "$"' | sed -nr 's/.*",(pid=)?([0-9]+),.*/\\2/p' | head -n 1)
+    [ -n "$pid" ] && [ -e /proc/$pid/cgroup ] && ! grep -qs "/$unit.service" /proc/$pid/cgroup || continue
+    say "taken $unit" "$port $pid $(cat /proc/$pid/comm)"
+  fi
+  if [ $unit = ${units.zookeeper} ]; then
+    user=$(echo "$shown" | sed -n 's/^User=//p')
+    [ -z "$user" ] || say "owner $unit" "$(timeout 3 find ${zookeeperFolders} -name lost+found -prune -o ! -user "$user" -printf %u -quit 2>/dev/null)"
+  fi
   # What an earlier Exhibitor has logged may be repaired by now.
   ago=180
   case $unit$shown in ${units.zookeeper}*SubState=running* | ${units.zookeeper}*SubState=start-post*)
@@ -87,6 +104,10 @@ export interface UnitEvidence {
   readonly seconds: number | undefined
   /** The line of its log that tells most, if it does not listen. */
   readonly log: string | undefined
+  /** A process of somebody else that listens on its port. */
+  readonly takenBy?: { readonly port: number; readonly pid: number; readonly name: string } | undefined
+  /** If some of its files don't belong to the user that it runs as. */
+  readonly owners?: { readonly found: string; readonly wanted: string } | undefined
 }
 
 export interface NodeEvidence {
@@ -146,8 +167,24 @@ function unitIn(service: WatchedService, value: (name: string) => string | undef
   const seconds = since('ExecMainStart')
   const endsAgain = log !== undefined && property('NRestarts') !== '0' && (seconds ?? 0) < lastsAtLeast
   const isRestarting = /^(auto-restart|start-pre)/.test(property('SubState') ?? '') || endsAgain
-  return { service, is: value(`frozen ${unit}`) ? 'frozen' : isRestarting ? 'restarting' : 'running', seconds, log }
+  const [, port, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${unit}`) ?? '') ?? []
+  const [found, wanted] = [value(`owner ${unit}`), property('User')]
+  return {
+    service,
+    is: value(`frozen ${unit}`) ? 'frozen' : isRestarting ? 'restarting' : 'running',
+    seconds,
+    log,
+    takenBy: name ? { port: Number(port), pid: Number(pid), name } : undefined,
+    owners: found && wanted ? { found, wanted } : undefined,
+  }
 }
+
+export const saysNoAccess = (log = ''): boolean => new RegExp(noAccess).test(log)
+
+export const saysPortInUse = (log = ''): boolean => new RegExp(portInUse).test(log)
+
+/** Unlike other errors during a start, these don't pass by waiting. */
+export const saysLastingFault = (log = ''): boolean => new RegExp(`${ofHost}|${portInUse}`).test(log)
 
 export const saysDamaged = (log = ''): boolean => new RegExp(damage).test(log)
 

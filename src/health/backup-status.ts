@@ -27,6 +27,8 @@ export interface BackupStatus {
   readonly shrunk?: { readonly before: string; readonly says: string } | undefined
   /** The number of apps in the newest backup, preferably a good one. */
   readonly apps: { readonly backup: string; readonly count: number } | null
+  /** The same of the good one before it. */
+  readonly appsBefore?: { readonly backup: string; readonly count: number } | null
   /** Newer backups that don't count, and why. */
   readonly passedOver: readonly { readonly backup: string; readonly why: string }[]
 }
@@ -38,24 +40,25 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
   const apps = appsIn(newest ?? passedOver.find(({ manifest }) => manifest)?.manifest)
   if (!newest) return { newest: null, apps, passedOver: others }
   const { backup, finished, host } = newest
-  const [running, shrunk] = await Promise.all([versions, shrinkingOf(world, newest)])
+  const [running, before] = await Promise.all([versions, backupBefore(world, newest)])
+  const [says] = before ? shrunkSince(before, newest, world.file.checks.limits[shrinking.id]) : []
   const limits = sayLimits(
     everyRestorable(newest, running).filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
   )
   const isOutdated = limits.length > 0 && running.length === 1
   return {
     newest: { backup, finished, host, limits, isOutdated, znodes: znodesIn(newest) },
-    shrunk,
+    shrunk: before && says ? { before: before.backup, says } : undefined,
     apps,
+    appsBefore: appsIn(before),
     passedOver: others,
   }
 }
 
-async function shrinkingOf(world: World, newest: Manifest): Promise<BackupStatus['shrunk']> {
+async function backupBefore(world: World, newest: Manifest): Promise<Manifest | undefined> {
   const notBefore = { brief: 'not before', why: `it is not older than ${newest.backup}` }
   const { newest: before } = await newestBackup(world, ({ backup }) => (backup < newest.backup ? undefined : notBefore))
-  const [says] = before ? shrunkSince(before, newest, world.file.checks.limits[shrinking.id]) : []
-  return before && says ? { before: before.backup, says } : undefined
+  return before
 }
 
 function appsIn(manifest: Manifest | undefined): BackupStatus['apps'] {

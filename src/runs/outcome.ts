@@ -104,7 +104,10 @@ function failed({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, during
   return new DcosctlError(code, {
     what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: down ? leftDown : state,
-    next: [...(stop.remedy === undefined ? [] : [stop.remedy]), `then try again:  ${again}`],
+    next: [
+      ...(stop.remedy === undefined ? [] : [stop.remedy]),
+      `then ${again === 'dcosctl status' ? 'look' : 'try'} again:  ${again}`,
+    ],
   })
 }
 

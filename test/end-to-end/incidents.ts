@@ -65,6 +65,16 @@ const fillDisk = `
   dd if=/dev/zero of=/var/lib/dcos/core-dumps/core.4711 bs=4k 2>/dev/null || true
   systemctl start --no-block $units`
 
+/** Does the harm while the unit is stopped, and waits for its complaint. */
+const failsWith = (lab: Lab, node: string, unit: string, harm: string, complaint: string) =>
+  onNode(
+    lab,
+    node,
+    `systemctl stop ${unit}; ${harm}; systemctl start --no-block ${unit}
+    until journalctl -u ${unit} | grep '${complaint}'; do sleep 1; done`,
+    100,
+  )
+
 export const incidents: readonly Incident[] = [
   {
     name: 'somebody deleted an app',
@@ -113,6 +123,29 @@ export const incidents: readonly Incident[] = [
     cause: /^ZooKeeper on m2 can't read its files/,
     happens: ({ lab }) => onNode(lab, 'm2', corruptZookeeper, 100),
     isOver: async ({ lab }) => /Mode: (leader|follower)/.test(await word(lab, 'm2', 'srvr')),
+  },
+  {
+    name: "root owns ZooKeeper's files",
+    cause: /^ZooKeeper on m1 can't use its files/,
+    happens: ({ lab }) =>
+      failsWith(
+        lab,
+        'm1',
+        'dcos-exhibitor',
+        'chown -R root: /var/lib/dcos/exhibitor/zookeeper/*/version-2',
+        'Cannot write',
+      ),
+    isOver: isServing('m1'),
+  },
+  {
+    name: "another program has Marathon's port",
+    cause: /^Marathon on m3 can't start: process/,
+    happens({ lab }) {
+      const listen = `systemd-run --unit=debug /opt/lab/bin/node -e 'net.createServer(s => s.destroy()).listen(8080)'
+        until ss -ltn | grep -q :8080; do sleep 1; done`
+      return failsWith(lab, 'm3', 'dcos-marathon', listen, 'EADDRINUSE')
+    },
+    isOver: async ({ lab }) => (await lab.node('m3').exec(`curl -f ${lab.node('m3').address}:8080/ping`)).exit === 0,
   },
   {
     name: 'ZooKeeper is stopped on two of three masters',

@@ -97,6 +97,16 @@ const paused = { run: { says: 'The upgrade is paused.', next: ['continue it:  dc
 const monday = new Date('2026-11-23T05:00:00Z')
 const oldId = { id: 'S1', since: '2026-11-20T04:00:00Z', host: { node: 'a2', address: '127.0.0.22' }, newId: 'S7' }
 
+const takenBy = { port: 2181, pid: 994, name: 'nc' }
+const owners = { found: 'root', wanted: 'dcos_exhibitor' }
+const corruptLog = nodes({
+  m2: host(
+    {},
+    { service: 'mesosMaster', is: 'restarting', log: 'Failed to recover the log: Corruption: 1 missing files' },
+  ),
+})
+const hadThreeApps = { backup: { value: { ...backups, appsBefore: { backup: 'OLD', count: 3 } } } }
+
 const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, says: string, next: string]> = {
   run: [paused, 'is paused', 'dcosctl run resume'],
   'zookeeper-disk-full': [
@@ -135,6 +145,27 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'Marathon on m3 fails each time it starts: "Migration is',
     'dcosctl node logs m3 --unit dcos-marathon',
   ],
+  'port-taken': [
+    zookeeperOfM2({ takenBy, log: 'Address already in use' }),
+    'process 994 (nc) has its port 2181',
+    'm2 --sudo -- kill 994',
+  ],
+  'wrong-owner': [
+    zookeeperOfM2({ owners, seconds: 6, log: 'Cannot write to data directory' }),
+    'some belong to root',
+    'm2 --sudo -- chown -R',
+  ],
+  'replicated-log-damaged': [
+    { ...masters({ m2: { mesos: down } }), ...corruptLog },
+    "on m2 can't read its replicated log",
+    '--only replicated-log --node m2',
+  ],
+  'agent-cut-off': [
+    { ...agents({ inactive: ['a1'] }), ...nodes({ a1: host() }) },
+    'on a1 runs, but Mesos has lost it',
+    "exec a1 m1 m2 m3 --sudo -- 'ip route",
+  ],
+  'apps-lost-earlier': [hadThreeApps, '2 of the 3 apps that it had in backup OLD', 'backup diff OLD'],
   starting: [zookeeperOfM2({ seconds: 12 }), 'was started 12 s ago', 'wait a minute'],
   hung: [zookeeperOfM2({}, { ...down, isSilent: true }), 'runs, but does not answer', 'restart it'],
   'zookeeper-cut-off': [zookeeperOfM2({}, waits), 'ports 2888 and 3888', 'node logs m2'],
@@ -247,13 +278,40 @@ test('a server is rebuilt only if it reports damage, and all others are known to
   ).not.toContain('--node')
 })
 
+test('a replicated log is emptied only if all other masters are known to have theirs', () => {
+  for (const mesos of [down, pending, { value: 'standby, not recovered' }])
+    expect(next({ ...corruptLog, ...masters({ m2: { mesos: down }, m3: { mesos } }) })).not.toContain('restore')
+})
+
+test("no process is ended and no owner changed unless the service's log complains of them", () => {
+  expect(ids(zookeeperOfM2({ takenBy, owners, log: 'OutOfMemoryError' }))).toEqual(['failing'])
+})
+
+test('nobody is told to end systemd, which holds the ports of socket units', () => {
+  const holder = (line: string) =>
+    readNodeEvidence(`unit dcos-exhibitor=ActiveState=active\ntaken dcos-exhibitor=${line}`).units[0]?.takenBy
+
+  expect(holder('2181 994 nc')).toEqual(takenBy)
+  expect(holder('2181 1 systemd')).toBeUndefined()
+})
+
+test('nobody is told to wait for a ZooKeeper whose error does not pass', () => {
+  expect(ids(zookeeperOfM2({ seconds: 6, log: 'Read-only file system' }))).toEqual(['failing'])
+  expect(ids(zookeeperOfM2({ seconds: 6, log: 'ConnectException: Connection refused' }))).toEqual(['starting'])
+})
+
+test('apps that the newest backup lacks are no cause once they are back, and hide no missing backup', () => {
+  expect(ids({ ...hadThreeApps, ...apps({ all: 3 }) })).toEqual([])
+  expect(ids({ ...hadThreeApps, now: monday })).toEqual(['apps-lost-earlier', 'backup-missing'])
+})
+
 test("the control host's own wrong clock blames no node", () => {
   expect(ids(nodes(Object.fromEntries(names.map(name => [name, host({ ahead: [900, 901] })]))))).toEqual([])
 })
 
 test('a Marathon without any app gets its znodes while it is stopped: so it finds its tasks again', () => {
   expect(next(apps({ all: 0 })).split('\n')).toEqual([
-    'stop Marathon:  dcosctl node exec m1 m2 m3 --sudo -- systemctl stop dcos-marathon',
+    'unless they were meant to go, stop Marathon:  dcosctl node exec m1 m2 m3 --sudo -- systemctl stop dcos-marathon',
     `then restore its znodes:  dcosctl restore ${backup} --only path:/marathon --how overwrite`,
     'then start it:  dcosctl node exec m1 m2 m3 --sudo -- systemctl start dcos-marathon',
   ])
@@ -290,6 +348,8 @@ test('whatever a node answers, its silent ZooKeeper gets a cause and a next step
     'certificate /',
     'unit dcos-exhibitor',
     'log dcos-exhibitor',
+    'taken dcos-exhibitor',
+    'owner dcos-exhibitor',
   )
   const text = fc.oneof(
     fc.string(),

@@ -12,11 +12,11 @@ const appsLost: CauseRow = {
     if (!then || now === undefined || now >= then.count) return []
     const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
     const restore = `dcosctl restore ${then.backup} --only`
-    if (now > 0) return [{ says, next: [`restore what is missing:  ${restore} marathon`] }]
+    if (now > 0) return [{ says, next: [`unless it was meant to go, restore what is missing:  ${restore} marathon`] }]
     // New apps would run beside the old tasks. With its old znodes Marathon continues with those.
     const all = masters.map(({ name }) => name)
     const next = [
-      `stop Marathon:  ${asRootOn(all, `systemctl stop ${units.marathon}`)}`,
+      `unless they were meant to go, stop Marathon:  ${asRootOn(all, `systemctl stop ${units.marathon}`)}`,
       `then restore its znodes:  ${restore} path:/marathon --how overwrite`,
       `then start it:  ${asRootOn(all, `systemctl start ${units.marathon}`)}`,
     ]
@@ -96,6 +96,25 @@ const backupShrunk: CauseRow = {
   },
 }
 
+/** Apps are also removed on purpose, so this ends with the next backup. */
+const appsLostEarlier: CauseRow = {
+  id: 'apps-lost-earlier',
+  find({ apps, backup }) {
+    const now = knownNow(apps)?.all
+    const { apps: newest, appsBefore: before, shrunk } = knownNow(backup) ?? {}
+    if (shrunk || !newest || !before || now === undefined || now < newest.count || now >= before.count) return []
+    return [
+      {
+        says: `Marathon has ${now} of the ${before.count} apps that it had in backup ${before.backup}. The newest backup lacks the rest, too.`,
+        next: [
+          `see what is missing:  dcosctl backup diff ${before.backup}`,
+          'or, if that is meant, take a backup:  dcosctl backup',
+        ],
+      },
+    ]
+  },
+}
+
 export const lossCauses: readonly CauseRow[] = [appsLost, znodesLost, backupShrunk]
 
-export const appCauses: readonly CauseRow[] = [deploymentStuck, appsUnhealthy]
+export const appCauses: readonly CauseRow[] = [deploymentStuck, appsUnhealthy, appsLostEarlier]

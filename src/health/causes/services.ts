@@ -1,8 +1,17 @@
 // Causes in ZooKeeper, Mesos and Marathon themselves. Each waits for the one before it, so they are asked in this order.
+import { repairLogs } from '../../backup/restorable.ts'
 import { onlyOneOut } from '../../cluster/zookeeper-members.ts'
-import { saysDamaged, type WatchedService } from '../../dcos/node-evidence.ts'
+import {
+  saysDamaged,
+  saysLastingFault,
+  saysNoAccess,
+  saysPortInUse,
+  type WatchedService,
+  zookeeperFolders,
+} from '../../dcos/node-evidence.ts'
 import { asRootOn, logsOf, units } from '../../dcos/units.ts'
 import { sayRoughly } from '../../output/durations.ts'
+import { quoteIfNeeded } from '../../ssh/quote.ts'
 import { restoreAllLogs, sayLostLogs } from '../../survey/lost-logs.ts'
 import { forgetAdvice, sayUnreachable } from '../../survey/unreachable-agents.ts'
 import { knownNow, type Symptom } from '../cluster-status.ts'
@@ -42,6 +51,17 @@ const stopped: OfUnit = ({ is, who, seconds, node, service }, { now }) =>
     next: [`start it:  ${asRootOn([node], `systemctl start --no-block ${units[service]}`)}`],
   }
 
+/** Its unit is not stopped: that may be Docker's or sshd's. */
+const portTaken: OfUnit = ({ who, node, log, takenBy }) =>
+  takenBy !== undefined &&
+  saysPortInUse(log) && {
+    says: `${who} can't start: process ${takenBy.pid} (${takenBy.name}) has its port ${takenBy.port}.`,
+    next: [
+      `see what that is:  ${asRootOn([node], `systemctl status ${takenBy.pid}`)}`,
+      `then, if nobody needs it, end it:  ${asRootOn([node], `kill ${takenBy.pid}`)}`,
+    ],
+  }
+
 /** Exhibitor keeps running while it starts ZooKeeper again and again. */
 const failing: OfUnit = unit =>
   (unit.is === 'restarting' || (unit.log !== undefined && !isStarting(unit))) && {
@@ -50,7 +70,9 @@ const failing: OfUnit = unit =>
   }
 
 /** Exhibitor looks every 30 s, and Marathon takes as long. */
-const isStarting = ({ seconds }: Ailing): boolean => seconds !== undefined && seconds < 90
+const isStarting = ({ seconds, service, log }: Ailing): boolean =>
+  // Only ZooKeeper's line is sure to be of this start.
+  seconds !== undefined && seconds < 90 && !(service === 'zookeeper' && saysLastingFault(log))
 
 const starting: OfUnit = (unit, evidence) =>
   isStarting(unit) &&
@@ -66,7 +88,9 @@ const hung: OfUnit = (unit, evidence) =>
   }
 
 const unitCauses = (...services: readonly WatchedService[]): readonly CauseRow[] =>
-  Object.entries({ stopped, failing, starting, hung }).map(([id, find]) => ofUnits(id, services, find))
+  Object.entries({ stopped, 'port-taken': portTaken, failing, starting, hung }).map(([id, find]) =>
+    ofUnits(id, services, find),
+  )
 
 const zookeeperDamaged = ofUnits('zookeeper-damaged', ['zookeeper'], (unit, { masters }) => {
   const othersServe =
@@ -84,13 +108,53 @@ const zookeeperDamaged = ofUnits('zookeeper-damaged', ['zookeeper'], (unit, { ma
   )
 })
 
+const wrongOwner = ofUnits(
+  'wrong-owner',
+  ['zookeeper'],
+  ({ who, node, log, owners }) =>
+    owners !== undefined &&
+    saysNoAccess(log) && {
+      says: `${who} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
+      next: [
+        `give them back; it then starts by itself:  ${asRootOn([node], `chown -R -- ${quoteIfNeeded(`${owners.wanted}:`)} ${zookeeperFolders}`)}`,
+      ],
+    },
+)
+
+/** The obstacle may be at either end. */
+const lookAtNetwork = ({ node }: Ailing, { masters }: ClusterEvidence): string =>
+  `look for a route or a firewall rule in the way:  ${asRootOn([...new Set([node, ...masters.map(({ name }) => name)])], `'ip route; iptables -S | sed -nr "/DROP|REJECT/p"'`)}`
+
 const zookeeperCutOff = ofUnits(
   'zookeeper-cut-off',
   ['zookeeper'],
   (unit, evidence) =>
     troubleOf(unit, evidence)?.lacksQuorum === true && {
       says: `${unit.who} runs, but agrees with no other on a leader. It needs their ports 2888 and 3888.`,
-      next: [readLog(unit)],
+      next: [lookAtNetwork(unit, evidence), readLog(unit)],
+    },
+)
+
+const agentCutOff = ofUnits('agent-cut-off', ['agent', 'publicAgent'], (unit, evidence) => ({
+  says: `${unit.who} runs, but Mesos has lost it. It needs the masters' ports 2181 and 5050, and they need its port 5051.`,
+  next: [
+    lookAtNetwork(unit, evidence),
+    readLog(unit),
+    `or, if it hangs, restart it:  ${restartCommand(unit.node, unit.service)}`,
+  ],
+}))
+
+/** Only if all others have theirs. */
+const logDamaged = ofUnits(
+  'replicated-log-damaged',
+  ['mesosMaster'],
+  ({ who, node, is, log }, { masters }) =>
+    is === 'restarting' &&
+    saysDamaged(log) &&
+    masters.length > 1 &&
+    masters.every(({ name, mesos }) => name === node || ['leader', 'standby'].includes(knownNow(mesos) ?? '')) && {
+      says: `${who} can't read its replicated log: "${log}".`,
+      next: [`rebuild it from the other masters:  ${repairLogs(node)}`],
     },
 )
 
@@ -144,14 +208,17 @@ const agentTwice: CauseRow = {
 }
 
 export const serviceCauses: readonly CauseRow[] = [
+  wrongOwner,
   zookeeperDamaged,
   ...unitCauses('zookeeper'),
   zookeeperCutOff,
   logsLost,
+  logDamaged,
   ...unitCauses('mesosMaster'),
   ...unitCauses('marathon'),
   agentRefused,
   agentReplaced,
   agentTwice,
   ...unitCauses('agent', 'publicAgent'),
+  agentCutOff,
 ]

@@ -28,7 +28,12 @@ export class Replica {
   /** Opens the folder, made where missing; throws when it is locked or damaged, as a real master does. */
   static async open(folder: string): Promise<Replica> {
     const level: Level = new ClassicLevel(folder, { keyEncoding: 'utf8', valueEncoding: 'buffer', compression: false })
-    await level.open()
+    await level.open().catch((error: Error) => {
+      // In Mesos' words: test/fixtures/mesos/replicated-log/replicated_log_torn.inspection.txt
+      throw new Error(
+        `Failed to recover the log: ${error.cause instanceof Error ? error.cause.message : error.message}`,
+      )
+    })
     const replica = new Replica(level)
     for await (const [, value] of level.iterator()) {
       const found = decodeRecord(value)
