@@ -13,7 +13,8 @@ import { DeploymentStalled, followDeployments } from './deploy/follow-deployment
 /** By its id, or by an app or pod that it changes: Marathon lets only one do that at a time. */
 async function findDeployment(world: World, named: string): Promise<Deployment | undefined> {
   const all = await deployments((await leadingMarathon(world)).marathon)
-  return all.find(({ id, affectedApps, affectedPods }) => [id, ...affectedApps, ...affectedPods].includes(named))
+  const path = named.replace(/^\/?/, '/')
+  return all.find(each => each.id === named || [...each.affectedApps, ...each.affectedPods].includes(path))
 }
 
 /** Changes nothing. @throws DcosctlError REFUSED */
