@@ -35,7 +35,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   beforeAll(async () => {
     // Earlier releases can't back up a ZooKeeper that has written no snapshot yet.
     process.env.LAB_SNAP_COUNT = '20'
-    lab = await labUp({ dir, s3: false })
+    lab = await labUp({ dir, agents: 1, s3: false })
   })
   afterAll(async () => {
     delete process.env.LAB_SNAP_COUNT
@@ -44,6 +44,8 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   })
   beforeEach(async () => {
     await lab.reset()
+    // Earlier releases refuse nodes with the role files of the cloud templates.
+    for (const { name } of lab.description.nodes) await lab.node(name).exec('rm -f /etc/mesosphere/roles/a*')
     host = controlHost(lab, releasedDcosctl(release))
     const file = { ...clusterFile(lab), store: { directory: '/home/ops' }, encryption: 'none' }
     writeFileSync(join(host.home, 'dcosctl.yaml'), stringify(file), { mode: 0o600 })
