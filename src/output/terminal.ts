@@ -60,11 +60,12 @@ export function showForNow(lines: readonly string[]): void {
   shownForNow = { text, rows }
 }
 
-function write(stream: NodeJS.WriteStream, text: string): void {
+export function toStdout(text: string): void {
   showForNow([])
-  stream.write(escapeControls(text))
+  process.stdout.write(escapeControls(text))
 }
 
-export const toStdout = (text: string): void => write(process.stdout, text)
-
-export const toStderr = (text: string): void => write(process.stderr, text)
+export function toStderr(text: string): void {
+  showForNow([])
+  process.stderr.write(escapeControls(text))
+}

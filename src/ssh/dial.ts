@@ -257,5 +257,5 @@ function changed(target: SshTarget, how: string, key?: Buffer): HostKeyChanged {
 }
 
 function listKeys(keys: readonly KnownKey[]): string {
-  return keys.map(({ type, key, where: at }) => `${type} ${fingerprint(Buffer.from(key, 'base64'))} (${at})`).join(', ')
+  return [...new Set(keys.map(({ type, key, where: at }) => `${type} ${fingerprint(Buffer.from(key, 'base64'))} (${at})`))].join(', ')
 }

@@ -57,6 +57,11 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     until('the cluster is healthy', 120, async () => (await host.dcosctl(['check'])).exit === 0, 500)
   const backup = () => readdirSync(join(host.home, 'lab')).findLast(name => name.startsWith('20')) ?? ''
 
+  async function signOldBackups(): Promise<void> {
+    if (!isException(release, 'unsigned backups')) return
+    expect(await host.dcosctl(['backup', 'sign', '--all', '--reason', 'ours', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
+  }
+
   /** Kills it, and all that it started here, as soon as it has printed this. */
   async function killedAt(mark: RegExp, args: readonly string[]): Promise<void> {
     const child = host.start(args)
@@ -76,6 +81,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
     host.install(repository)
 
+    await signOldBackups()
     const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
     expect(await askAgain(besideRun)).toEqual({})
     // As in 0.1.0, for scripts that wait until all nodes run one version.
@@ -117,7 +123,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
       await host.dcosctl(['restore', taken, '--only', only, '--plan', '--out', `restore-${at}.json`])
     await host.dcosctl(['upgrade', '--plan', '--out', 'upgrade.json'])
     host.install(repository)
-    if (release === '1bc8f62') await host.dcosctl(['backup', 'sign', '--all', '--reason', 'ours', '--confirm', 'lab'])
+    await signOldBackups()
 
     for (const at of plans.keys()) {
       const ended = await host.dcosctl(['restore', `restore-${at}.json`, '--confirm', 'lab'])

@@ -85,7 +85,7 @@ export async function startEnsemble({ members, tickTime }: EnsembleOptions): Pro
     members: all,
     mode,
     async serving(count = members) {
-      const seconds = 20
+      const seconds = 50
       const end = performance.now() + seconds * 1000
       for (;;) {
         const modes = await Promise.all(all.map(mode))
