@@ -257,5 +257,7 @@ function changed(target: SshTarget, how: string, key?: Buffer): HostKeyChanged {
 }
 
 function listKeys(keys: readonly KnownKey[]): string {
-  return [...new Set(keys.map(({ type, key, where: at }) => `${type} ${fingerprint(Buffer.from(key, 'base64'))} (${at})`))].join(', ')
+  return [
+    ...new Set(keys.map(({ type, key, where: at }) => `${type} ${fingerprint(Buffer.from(key, 'base64'))} (${at})`)),
+  ].join(', ')
 }

@@ -59,7 +59,9 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
 
   async function signOldBackups(): Promise<void> {
     if (!isException(release, 'unsigned backups')) return
-    expect(await host.dcosctl(['backup', 'sign', '--all', '--reason', 'ours', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
+    expect(await host.dcosctl(['backup', 'sign', '--all', '--reason', 'ours', '--confirm', 'lab'])).toMatchObject({
+      exit: 0,
+    })
   }
 
   /** Kills it, and all that it started here, as soon as it has printed this. */

@@ -1,7 +1,9 @@
 // Answers are shared by those who ask at about the same time, but never across a step that changed the cluster.
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Service } from '../../src/http/service.ts'
-import { forgetSharedAnswers, sharedAnswer } from '../../src/survey/shared-answer.ts'
+import { askNode } from '../../src/survey/node.ts'
+import { forgetSharedAnswers, sharedAnswer, useAnswersAgain } from '../../src/survey/shared-answer.ts'
+import type { World } from '../../src/world/world.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 /** Each question is answered by its number, when the test says so. */
@@ -50,4 +52,25 @@ test('an old question that fails late does not take the new answer away', async 
   await expect(before).rejects.toThrow('too late')
 
   expect(await ask(world, 'm1')).toBe(2)
+})
+
+test('only a look uses again what came late, and what a node said at the login', async () => {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(0)
+  onTestFinished(() => now.mockRestore())
+  const askedTwice = async (prepare: (world: World) => void) => {
+    const { world } = fakeWorld()
+    const atLogin = new Map([['m1', { status: { ...(await askNode(world, 'm1')), version: 'at login' }, at: 60_000 }]])
+    const { ask, open } = counted()
+    prepare(world)
+    now.mockReturnValue(0)
+    const first = ask(world, 'm1')
+    now.mockReturnValue(61_000)
+    open[0]?.()
+    await first
+    void ask(world, 'm1')
+    return [open.length, (await askNode({ ...world, atLogin }, 'm1')).version]
+  }
+
+  expect(await askedTwice(useAnswersAgain)).toEqual([1, 'at login'])
+  expect(await askedTwice(() => undefined)).toEqual([2, '2.1.1'])
 })
