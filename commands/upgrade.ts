@@ -56,7 +56,8 @@ ${runExits}`
       const plan = saved
         ? await planAgain(world, saved)
         : await planUpgrade(world, { ...flags, scriptUrl: flags['script-url'] }, whoami().user)
-      if (flags.plan && !this.jsonEnabled()) this.answer(`${sayReadiness(await obstaclesTo(plan, world))}\n\n`)
+      const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
+      if (flags.plan && hasWork && !this.jsonEnabled()) this.answer(`${sayReadiness(await obstaclesTo(plan, world))}\n\n`)
       return showOrRun(this, world, plan, flags, () => prepareSignature(world, this.tell))
     })
   }

@@ -89,8 +89,11 @@ function laneRow(
   { roomy, width }: LaneSpace,
 ): Row {
   const name = node.padEnd(width)
-  if (lane.is === 'stopped')
-    return { mark: 'stopped', lines: [`${name}  ${withoutNodePrefix(node, lane.stop.reason)}`], rows: [] }
+  if (lane.is === 'stopped') {
+    // The error below the screen has the whole reason.
+    const saw = lane.stop.why === 'gate' ? watch.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
+    return { mark: 'stopped', lines: [`${name}  ${withoutNodePrefix(node, saw ?? lane.stop.reason)}`], rows: [] }
+  }
   const because = lane.is === 'under-way' ? lane.because : ''
   const mark = isRunning(watch.state) ? 'under-way' : 'stands'
   const at = partUnderWay(parts, watch.at.get(rolling)?.get(node), watch)

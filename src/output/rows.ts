@@ -125,7 +125,7 @@ function footOf({ state, stopping }: Watch, lasted: string): readonly string[] {
     case 'failed':
       return [`Failed ${lasted} after the start${isShown(status.stop) ? '' : `: ${status.stop.reason}`}`]
     case 'finished':
-      return [`Finished in ${lasted}`]
+      return [`It took ${lasted}`]
     case 'abandoned':
       return [`Abandoned by ${status.by}: ${status.reason}`]
   }

@@ -25,8 +25,8 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
 export interface SavedPlan {
   readonly path: string
   readonly plan: DcosPlan
-  /** Several if the plan does not say which: the one that still does the same counts. */
-  readonly madeFrom: readonly [MadeFrom, ...MadeFrom[]]
+  /** Several if the plan does not say which: the one that still does the same counts. None if it does nothing. */
+  readonly madeFrom: readonly MadeFrom[]
 }
 
 /** An upgrade of ten thousand agents makes up to 60 MB, with less than a million values. */
@@ -73,9 +73,12 @@ export async function readSavedPlan(
 ): Promise<SavedPlan> {
   const plan = await readPlanFile(path, command)
   const [madeFrom, ...others] = optionsOf(plan)
+  // 0.1.0 also saved restores that had nothing to do, and ran them.
+  const doesNothing = plan.stages.every(({ parts }) => parts.every(({ kind }) => kind === 'gate'))
+  if (!madeFrom && doesNothing && command === 'restore') return { path, plan, madeFrom: [] }
   if (!madeFrom)
     throw wrongUsage(
-      `${path} does not say which options it was made from, and changes nothing that would tell.`,
+      `${path} does not say which options it was made from.`,
       `make a new plan:  dcosctl ${command} … --plan --out FILE`,
     )
   if (madeFrom.command !== command)
@@ -95,13 +98,14 @@ export async function readSavedPlan(
 /** @throws DcosctlError REFUSED with the differences if the new plan does something else */
 export async function planAgain(world: World, { path, plan: saved, madeFrom }: SavedPlan): Promise<DcosPlan> {
   const { cluster } = world.file
-  const again = `make a new plan:  dcosctl ${madeFrom[0].command} … --plan --out FILE`
+  const again = `make a new plan:  dcosctl ${madeFrom[0]?.command ?? 'restore'} … --plan --out FILE`
   if (saved.cluster.id !== cluster.id) {
     throw refused(
       `The plan is for another cluster: ${saved.cluster.name} (${saved.cluster.id}), not ${cluster.name} (${cluster.id}).`,
       again,
     )
   }
+  if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
     const now = withGroupsAsSaved(saved, await planFrom(world, options, saved.accepted))

@@ -85,7 +85,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
 
     await signOldBackups()
     const besideRun = recordedOf(release, 'json-paused').filter(({ name }) => /^(status|run-list|error-)/.test(name))
-    expect(await askAgain(besideRun)).toEqual({})
+    await expectAsRecorded(besideRun)
     // As in 0.1.0, for scripts that wait until all nodes run one version.
     expect(await host.dcosctl(['check', 'one-version'])).toMatchObject({ exit: 3 })
     expect(await host.dcosctl(['run', 'resume'])).toMatchObject({ exit: 0 })
@@ -135,8 +135,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     expect(await host.dcosctl(['upgrade', 'upgrade.json', '--confirm', 'lab'])).toMatchObject({ exit: 0 })
   }, 1_200_000)
 
-  /** What today's version prints otherwise, by the name of the recording. */
-  async function askAgain(recorded: readonly Recorded[]): Promise<Record<string, readonly string[]>> {
+  async function expectAsRecorded(recorded: readonly Recorded[]): Promise<void> {
     const taken = backup()
     const gone: Record<string, readonly string[]> = {}
     for (const { name, exit, words, answer } of recorded) {
@@ -146,7 +145,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
       )
       if (fields.length > 0 || now.exit !== exit) gone[name] = [`exit ${now.exit}, was ${exit}`, ...fields]
     }
-    return gone
+    expect.soft(gone, JSON.stringify(gone)).toEqual({})
   }
 
   test('its commands print what they did', async () => {
@@ -155,6 +154,6 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     // Those about files of that day are asked without a lab (test/released).
     const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
 
-    expect(await askAgain(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))).toEqual({})
+    await expectAsRecorded(recordedOf(release, 'json').filter(({ name }) => !ofThatDay.test(name)))
   }, 900_000)
 })
