@@ -61,10 +61,10 @@ function restore(
   return { command: 'restore', backup, identity, only, at: null, into: null, how: 'merge', node: null, ...more }
 }
 
-/** The groups that hold all of these apps, from the root on, as `--only` names them. */
+/** The groups that hold all of these apps, from the root on, and a single app itself, as `--only` names them. */
 function groupsAbove(ids: readonly string[]): readonly string[] {
   const [first = '', ...others] = ids
-  const groups = first.split('/').slice(1, -1)
+  const groups = first.split('/').slice(1)
   return ['marathon', ...groups.map((_, at) => `marathon:/${groups.slice(0, at + 1).join('/')}`)].filter(only =>
     others.every(id => only === 'marathon' || id.startsWith(`${only.slice('marathon:'.length)}/`)),
   )

@@ -20,6 +20,7 @@ const everyNight = '0 2 * * *'
 /** The words of a recorded line, about today's backup. The schedule is one word. */
 const typed = (line: string, backup: string): readonly string[] =>
   line
+    .replaceAll("'", '')
     .replace(everyNight, 'SCHEDULE')
     .replaceAll(/2026-12-\d\dT\d+Z-\w+/g, backup)
     .split(' ')
@@ -149,8 +150,12 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   }
 
   test('its commands print what they did', async () => {
+    // As when they were recorded.
+    await host.dcosctl(['backup', 'schedule', '--cron', everyNight, '--confirm', 'lab'])
     host.install(repository)
-    await host.dcosctl(['backup'])
+    for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
+    await host.dcosctl(['backup', 'verify'])
+    await healthy()
     // Those about files of that day are asked without a lab (test/released).
     const ofThatDay = /^(inspect|backup-diff|run-(show|log))/
 

@@ -31,6 +31,12 @@ export const exceptions: readonly Exception[] = [
     reason: 'Released as `leading` and as `leader`. The later one stays; the first stands beside it as `was`.',
   },
   {
+    releases: ['1bc8f62'],
+    what: 'upgrade-plan .stages[].parts[].check.wanted',
+    word: 'all-known',
+    reason: 'Released as a list of agents and as `all-known`, which also finds agents that Mesos has given up. The later one stays.',
+  },
+  {
     releases: ['f30737d7'],
     what: 'status .backup.value.passedOver',
     word: 'passedOverCount',
