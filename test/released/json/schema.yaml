@@ -2084,6 +2084,9 @@ status:
   .backup.last.value.apps: null | object
   .backup.last.value.apps.backup: string
   .backup.last.value.apps.count: number
+  .backup.last.value.appsBefore: null | object
+  .backup.last.value.appsBefore.backup: string
+  .backup.last.value.appsBefore.count: number
   .backup.last.value.newest: null | object
   .backup.last.value.newest.backup: string
   .backup.last.value.newest.finished: string
@@ -2107,6 +2110,9 @@ status:
   .backup.value.apps: null | object
   .backup.value.apps.backup: string
   .backup.value.apps.count: number
+  .backup.value.appsBefore: null | object
+  .backup.value.appsBefore.backup: string
+  .backup.value.appsBefore.count: number
   .backup.value.backup: string
   .backup.value.finished: string
   .backup.value.newest: null | object
