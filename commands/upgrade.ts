@@ -57,7 +57,8 @@ ${runExits}`
         ? await planAgain(world, saved)
         : await planUpgrade(world, { ...flags, scriptUrl: flags['script-url'] }, whoami().user)
       const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
-      if (flags.plan && hasWork && !this.jsonEnabled()) this.answer(`${sayReadiness(await obstaclesTo(plan, world))}\n\n`)
+      if (flags.plan && hasWork && !this.jsonEnabled())
+        this.answer(`${sayReadiness(await obstaclesTo(plan, world))}\n\n`)
       return showOrRun(this, world, plan, flags, () => prepareSignature(world, this.tell))
     })
   }

@@ -25,7 +25,7 @@ const telling = [
 ]
 
 /** With a slash, which follows a link to another disk. */
-export const zookeeperFolders: string = `${zookeeperData.root}/snapshot/ ${zookeeperTransactions}/`
+const zookeeperFolders = `${zookeeperData.root}/snapshot/ ${zookeeperTransactions}/`
 
 const certificates = ['root', 'client'].map(name => `${dcosData}/exhibitor-tls-artifacts/${name}-cert.pem`)
 

@@ -92,7 +92,13 @@ function laneRow(
   if (lane.is === 'stopped') {
     // The error below the screen has the whole reason.
     const saw = lane.stop.why === 'gate' ? watch.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
-    return { mark: 'stopped', lines: [`${name}  ${withoutNodePrefix(node, saw ?? lane.stop.reason)}`], rows: [] }
+    return {
+      mark: 'stopped',
+      lines: [
+        `${name}  ${withoutNodePrefix(node, saw?.startsWith(`${node} `) ? saw.slice(node.length + 1) : (saw ?? lane.stop.reason))}`,
+      ],
+      rows: [],
+    }
   }
   const because = lane.is === 'under-way' ? lane.because : ''
   const mark = isRunning(watch.state) ? 'under-way' : 'stands'

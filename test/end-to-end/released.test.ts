@@ -154,7 +154,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
     await host.dcosctl(['backup', 'schedule', '--cron', everyNight, '--confirm', 'lab'])
     host.install(repository)
     for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
-    await host.dcosctl(['backup', 'verify'])
+    await host.dcosctl(['backup', 'verify', '--open'])
     await healthy()
     // Those about files of that day are asked without a lab (test/released).
     const ofThatDay = /^(inspect|backup-diff|run-(show|log))/

@@ -34,7 +34,8 @@ export const exceptions: readonly Exception[] = [
     releases: ['1bc8f62'],
     what: 'upgrade-plan .stages[].parts[].check.wanted',
     word: 'all-known',
-    reason: 'Released as a list of agents and as `all-known`, which also finds agents that Mesos has given up. The later one stays.',
+    reason:
+      'Released as a list of agents and as `all-known`, which also finds agents that Mesos has given up. The later one stays.',
   },
   {
     releases: ['f30737d7'],

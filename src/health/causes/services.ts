@@ -7,8 +7,8 @@ import {
   saysNoAccess,
   saysPortInUse,
   type WatchedService,
-  zookeeperFolders,
 } from '../../dcos/node-evidence.ts'
+import { zookeeperData } from '../../dcos/service-data.ts'
 import { asRootOn, logsOf, units } from '../../dcos/units.ts'
 import { sayRoughly } from '../../output/durations.ts'
 import { quoteIfNeeded } from '../../ssh/quote.ts'
@@ -108,6 +108,7 @@ const zookeeperDamaged = ofUnits('zookeeper-damaged', ['zookeeper'], (unit, { ma
   )
 })
 
+/** No link is followed: ZooKeeper's user could have pointed it anywhere. */
 const wrongOwner = ofUnits(
   'wrong-owner',
   ['zookeeper'],
@@ -116,7 +117,7 @@ const wrongOwner = ofUnits(
     saysNoAccess(log) && {
       says: `${who} can't use its files: some belong to ${owners.found}, not to ${owners.wanted}.`,
       next: [
-        `give them back; it then starts by itself:  ${asRootOn([node], `chown -R -- ${quoteIfNeeded(`${owners.wanted}:`)} ${zookeeperFolders}`)}`,
+        `give them back; it then starts by itself:  ${asRootOn([node], `chown -RP -- ${quoteIfNeeded(`${owners.wanted}:`)} ${zookeeperData.root}`)}`,
       ],
     },
 )
