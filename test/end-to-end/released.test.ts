@@ -56,6 +56,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
 
   const healthy = () =>
     until('the cluster is healthy', 120, async () => (await host.dcosctl(['check'])).exit === 0, 500)
+  const schedule = () => host.dcosctl(['backup', 'schedule', '--cron', everyNight, '--confirm', 'lab'])
   const backup = () => readdirSync(join(host.home, 'lab')).findLast(name => name.startsWith('20')) ?? ''
 
   async function signOldBackups(): Promise<void> {
@@ -81,6 +82,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   }
 
   test('an upgrade is finished', async () => {
+    await schedule()
     await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
     host.install(repository)
 
@@ -151,7 +153,7 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
 
   test('its commands print what they did', async () => {
     // As when they were recorded.
-    await host.dcosctl(['backup', 'schedule', '--cron', everyNight, '--confirm', 'lab'])
+    await schedule()
     host.install(repository)
     for (const way of ['stopped', 'api', 'files']) await host.dcosctl(['backup', '--way', way])
     await host.dcosctl(['backup', 'verify', '--open'])

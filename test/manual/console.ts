@@ -77,7 +77,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
   [/\d{4}-\d\d-\d\dT\d{6}Z-[0-9a-f]{4}/g, 'RUN'],
   [/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME'],
   [/\d{4}-(\d\d-\d\d|W\d\d)/g, 'DAY'],
-  [/\b\d\d:\d\d:\d\d\b/g, 'TIME'],
+  [/\b\d\d:\d\d(:\d\d)?\b/g, 'TIME'],
   [/\b0x[0-9a-f]+/g, 'ZXID'],
   [/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, 'UUID'],
   [/\b[0-9a-f]{32,}\b/g, 'DIGEST'],
