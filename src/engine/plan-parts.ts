@@ -54,25 +54,28 @@ export function stepOf(plan: Plan, id: PartId): Step | undefined {
   return found
 }
 
+/** Found once for each plan: every question of every gate needs it. */
+const behindGates = new WeakMap<Plan, ReadonlyMap<PartId, PartId>>()
+
 /** The next step after a gate, unless something else stands between them. */
 export function stepBehind(plan: Plan, gate: PartId): PartId | undefined {
-  let isNext = false
-  let found: PartId | undefined
-  const endsHere = () => {
-    isNext = false
-  }
+  const steps = behindGates.get(plan) ?? stepsBehindGates(plan)
+  behindGates.set(plan, steps)
+  return steps.get(gate)
+}
+
+function stepsBehindGates(plan: Plan): ReadonlyMap<PartId, PartId> {
+  const steps = new Map<PartId, PartId>()
+  const gates: PartId[] = []
   visitPlan(plan, {
-    gate: ({ id }) => {
-      isNext ||= id === gate
-    },
+    gate: ({ id }) => gates.push(id),
     step: ({ id }) => {
-      if (isNext) found = id
-      isNext = false
+      for (const gate of gates.splice(0)) steps.set(gate, id)
     },
-    during: endsHere,
-    rolling: endsHere,
+    during: () => gates.splice(0),
+    rolling: () => gates.splice(0),
   })
-  return found
+  return steps
 }
 
 /** Ids that stand more than once. A plan with any of them can't be journaled. */
