@@ -33,7 +33,7 @@ export function toOperatorError(thrown: unknown): Error {
       what: "The backup is intact, but the key in the --identity file can't open it.",
       state: unchanged,
       next: [
-        'see for which keys the backup is encrypted:  dcosctl backup show NAME',
+        `use the key that belongs to it; see which ones do:  dcosctl backup show ${error.backup ?? 'NAME'}`,
         'see the public key of a file:  age-keygen -y FILE',
       ],
       cause: error,

@@ -10,6 +10,8 @@ export type Decrypt = (encrypted: AsyncIterable<Uint8Array>) => AsyncIterable<Ui
 /** Encrypted for other keys. Damage at the start looks the same; the digest tells them apart. */
 export class WrongIdentity extends Failed {
   override readonly name = 'WrongIdentity'
+  /** Its name, where the reader knows it. */
+  backup: string | undefined
 }
 
 export interface ObjectPlace {
@@ -39,6 +41,7 @@ export async function* openObject(
   try {
     yield* plain.stream
   } catch (error) {
+    if (error instanceof WrongIdentity) error.backup = backup
     if (error instanceof StoreError || error instanceof WrongIdentity) throw error
     throw damaged(`is damaged: ${because(error)}`)
   }

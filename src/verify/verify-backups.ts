@@ -103,6 +103,7 @@ export async function verifyBackups(world: World, named: string | undefined, fla
       const verify = (level: VerifiedLevel) =>
         verifyOne(world, store, backup, { ...asked, level }, text => line.show(flags.all ? `${backup}: ${text}` : text))
       const verifying = verify(asked.level).catch((error: unknown) => {
+        if (error instanceof WrongIdentity) error.backup = backup
         if (!flags.all || !(error instanceof WrongIdentity)) throw error
         toStderr(`Warning: ${backup} is encrypted for another key, so only its stored bytes are checked.\n`)
         return verify('stored')

@@ -1,3 +1,4 @@
+// @module-tag slow
 // Every rule of `apps lint` finds what it is for, and leaves a good definition alone.
 
 import { readFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag slow
 // What the checks of masters tell apart: Exhibitor, ZooKeeper, Mesos' leader, its registrar.
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'

@@ -1,6 +1,6 @@
 // What wakes somebody at night: how each incident comes about, and how the lab proves that it is over. dcosctl and its operator know nothing of this.
 import { execFileSync, spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { parseManifest } from '../../src/store/manifest.ts'
@@ -191,9 +191,12 @@ export const incidents: readonly Incident[] = [
         does: ({ lab }) => Promise.all(mastersOf(lab).map(node => lab.fault('operator-cut', node, 'off'))),
       },
     ],
-    async isOver(scene) {
-      const { absent } = parseManifest(readFileSync(join(newestBackup(scene), 'manifest.json')))
-      return absent.some(({ what }) => what.startsWith('files of m'))
+    /** A backup without that master was kept, and a complete one has followed. */
+    async isOver({ desk }) {
+      const lacking = globSync(join(desk.backups, 'lab/*/manifest.json'))
+        .toSorted()
+        .map(path => parseManifest(readFileSync(path)).absent.some(({ what }) => what.startsWith('files of m')))
+      return lacking.includes(true) && lacking.at(-1) === false
     },
   },
   {

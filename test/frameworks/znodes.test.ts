@@ -1,3 +1,4 @@
+// @module-tag slow
 // The znodes of a removed framework, on a real ZooKeeper server behind fake nodes: listed, deleted, and left alone when it lives.
 import { beforeAll, describe, expect, test } from 'vitest'
 import { deleteServiceZnodes } from '../../src/frameworks/delete-service-znodes.ts'

@@ -1,3 +1,4 @@
+// @module-tag slow
 // Journals of several nodes become one, by time, without losing or repeating an entry while they are followed.
 import { expect, test } from 'vitest'
 import { entryLines, mergedJournals, type NodeEntry } from '../../src/nodes/journals.ts'
