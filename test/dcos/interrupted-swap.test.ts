@@ -86,7 +86,7 @@ describe.each(cuts)('cut off with $archived names archived and $moved moved', cu
     expectNew(root)
   })
 
-  test.skipIf(cut.moved > 3)('a repair that is killed at any command can be run again', () => {
+  test('a repair that is killed at any command can be run again', () => {
     const { commands } = finish(nodeWith(cut))
     for (let dieAt = 1; dieAt <= commands; dieAt++) {
       const root = nodeWith(cut)
