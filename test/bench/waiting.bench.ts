@@ -16,9 +16,9 @@ else
   await withDesk({ masters: 3, agents: 3 }, async desk => {
     const before = built(releasedDcosctl(release), join(desk.folder, 'before'))
     await deadAgent(desk)
-    await slowLogins(desk, before)
     await manyBackups(desk, before)
     betweenMasters(desk)
+    await slowLogins(desk, before)
   })
 
 /** The time of the first as a share of the second's. */
