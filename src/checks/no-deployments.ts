@@ -3,7 +3,7 @@
 import { listSome } from '../cluster/list-some.ts'
 import { whyNoMarathon } from '../dcos/units.ts'
 import { deployments } from '../marathon/marathon.ts'
-import { waitingDeployments } from '../marathon/waiting-deployments.ts'
+import { sayWhyWaiting, waitingDeployments } from '../marathon/waiting-deployments.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
 import { provesDown } from '../survey/outage.ts'
@@ -20,13 +20,7 @@ export const noDeployments: Ask<'no-deployments'> = async (_check, world) => {
   })
   if (found.length === 0) return { well: true, saw: 'none', wanted }
   const waiting = await waitingDeployments(marathon, found)
-  const reasons =
-    waiting.length > 0
-      ? `: ${listSome(
-          waiting.map(({ reason }) => reason),
-          '; ',
-        )}`
-      : ''
+  const reasons = sayWhyWaiting(waiting)
   const apps = [...new Set(found.flatMap(({ affectedApps, affectedPods }) => [...affectedApps, ...affectedPods]))]
   return {
     well: false,

@@ -1,4 +1,5 @@
 // Tells what deployments wait for.
+import { listSome } from '../cluster/list-some.ts'
 import type { Service } from '../http/service.ts'
 import type { Deployment } from './marathon.ts'
 import { type Queued, queued } from './queue.ts'
@@ -31,4 +32,10 @@ export async function waitingDeployments(
     const [waiting] = [...affectedApps, ...affectedPods].flatMap(app => queue.get(app) ?? [])
     return waiting ? [{ id, reason: sayWaiting(waiting) }] : []
   })
+}
+
+/** The end of a sentence about deployments, from its colon on. Empty if none waits. */
+export function sayWhyWaiting(waiting: readonly { readonly reason: string }[]): string {
+  const reasons = waiting.map(({ reason }) => reason)
+  return reasons.length > 0 ? `: ${listSome(reasons, '; ')}` : ''
 }

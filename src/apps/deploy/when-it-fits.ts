@@ -2,12 +2,11 @@
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { Failed } from '../../base/errors.ts'
-import { listSome } from '../../cluster/list-some.ts'
 import type { Performer } from '../../engine/ports.ts'
 import type { Service } from '../../http/service.ts'
 import { TooManyDeployments } from '../../marathon/begin-deployment.ts'
 import { deployments } from '../../marathon/marathon.ts'
-import { waitingDeployments } from '../../marathon/waiting-deployments.ts'
+import { sayWhyWaiting, waitingDeployments } from '../../marathon/waiting-deployments.ts'
 import { quoteIfNeeded } from '../../ssh/quote.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'
 import type { World } from '../../world/world.ts'
@@ -42,13 +41,7 @@ export const whenItFits = <A extends { readonly do: string; readonly within: num
 async function crowding(marathon: Service) {
   const running = await deployments(marathon)
   const waiting = await waitingDeployments(marathon, running)
-  const reasons =
-    waiting.length > 0
-      ? `: ${listSome(
-          waiting.map(({ reason }) => reason),
-          '; ',
-        )}`
-      : ''
+  const reasons = sayWhyWaiting(waiting)
   return {
     state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
     // It refuses rollbacks as well.
