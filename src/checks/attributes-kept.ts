@@ -16,7 +16,10 @@ export const attributesKept: Ask<'attributes-kept'> = async ({ node, version, re
   const flags = await ifThere(mesosFlags(serviceOn(world, node, 'agent')), error => error instanceof PortClosed)
   // An agent that is down already may be started again by what follows.
   if (!flags) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
-  const said = await askAsRoot(world, node, agentSettingsScript, { within: scriptWithin })
+  const said = await askAsRoot(world, node, agentSettingsScript, {
+    purpose: "reading the agent's settings",
+    within: scriptWithin,
+  })
   const settings = settingsAfterStart(said, reinstalls)
   if (!settings) return { well: false, saw: `systemd on ${node} does not say which files its agent reads`, wanted }
 

@@ -23,7 +23,11 @@ export const databasesHealthy: Ask<'databases-healthy'> = ({ masters }, world) =
     if (iamRanges === 'silent') return 'gets no answer from CockroachDB'
     if (iamRanges && wantsAllCopies) return `has ${iamRanges} ranges of CockroachDB without enough copies`
     const host = await world.hosts.host(node)
-    const { exit, stdout } = await host.run(diagnoseEtcdScript, { as: 'root', within: 60_000 })
+    const { exit, stdout } = await host.run(diagnoseEtcdScript, {
+      purpose: 'checking etcd',
+      as: 'root',
+      within: 60_000,
+    })
     if (exit !== 0) return `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}`
     if (stdout.trim() === 'none') return undefined
     // A member has no name until it has started (dcos/dcos etcd_discovery.py).

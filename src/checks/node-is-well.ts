@@ -19,7 +19,11 @@ export const nodeIsWell: Ask<'node-is-well'> = async ({ node, role, version, pac
   if (isDown) wrong.push(`${units[unit]} is not running`)
   if (wrong.length === 0) {
     const host = await hosts.host(node)
-    const ran = await host.run(checkRunnerScript, { as: 'root', within: checksWithin })
+    const ran = await host.run(checkRunnerScript, {
+      purpose: "running DC/OS' checks",
+      as: 'root',
+      within: checksWithin,
+    })
     wrong.push(...failedChecks(ran.stdout))
     if (!hasChecks(ran.stdout)) passed = 'this release has no checks of its own'
   }

@@ -30,7 +30,12 @@ const digestOf = (text: string): string => createHash('sha256').update(text).dig
 interface Runs {
   run(
     script: string,
-    options: { readonly as: 'login'; readonly args: readonly string[]; readonly within: number },
+    options: {
+      readonly purpose: string
+      readonly as: 'login'
+      readonly args: readonly string[]
+      readonly within: number
+    },
   ): Promise<{ readonly exit: number; readonly stdout: string; readonly stderr: string }>
 }
 
@@ -52,7 +57,7 @@ export async function fetchScriptDigest(host: Runs, url: string): Promise<string
 }
 
 async function fetchThrough(host: Runs, script: string, url: string): Promise<string> {
-  const ran = await host.run(script, { as: 'login', args: [url], within: fetchWithin })
+  const ran = await host.run(script, { purpose: 'downloading a script', as: 'login', args: [url], within: fetchWithin })
   if (ran.exit !== 0) throw new Failed(`can't fetch ${url}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
   return ran.stdout
 }

@@ -71,6 +71,7 @@ async function leftOn(
   how: 'look' | 'delete',
 ): Promise<readonly string[]> {
   const left = await askAsRoot(world, node, deleteFromDiskScript, {
+    purpose: 'deleting unused files',
     args: [...limitArguments(limits), kind, how],
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
     within: within[how],

@@ -39,7 +39,12 @@ export async function recordFreeSpace(
 
 async function freeOn({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<(readonly [string, number])[]> {
   const host = await hosts.host(node)
-  const { stdout } = await host.run(freeSpaceScript, { as: 'login', within: 10_000, maxBytes: longestAnswer })
+  const { stdout } = await host.run(freeSpaceScript, {
+    purpose: 'measuring free space',
+    as: 'login',
+    within: 10_000,
+    maxBytes: longestAnswer,
+  })
   return stdout.split('\n').flatMap(line => {
     const [, kib, mount] = /^(\d{1,15}) (\/.*)$/.exec(line) ?? []
     return mount === undefined ? [] : [[nameOf(node, mount), Number(kib) * 1024] as const]

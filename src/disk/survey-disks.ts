@@ -63,4 +63,4 @@ async function surveyNodes(world: World, nodes: readonly NodeName[]): Promise<re
 }
 
 const disksOf = async (world: World, node: NodeName, args: readonly string[]): Promise<NodeDisks> =>
-  readNodeDisks(await askAsRoot(world, node, nodeDiskScript, { args, within }))
+  readNodeDisks(await askAsRoot(world, node, nodeDiskScript, { purpose: 'measuring its disks', args, within }))

@@ -47,7 +47,7 @@ interface Source extends Pick<ServerProcess, 'user' | 'config'> {
 /** Files are read as the server's user, who chose their names. @throws UnreadableSettings */
 async function readInstallation(host: Host, as: Asker, { user, config, place }: Source): Promise<ServerSetup> {
   const read = async (path: string): Promise<string> => {
-    const options = { as: as === 'root' ? { user } : as, args: [path], within }
+    const options = { purpose: "reading ZooKeeper's settings", as: as === 'root' ? { user } : as, args: [path], within }
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', options)
     if (exit === 0) return stdout
     throw new UnreadableSettings(`${path} can't be read (${endOfOutput(stderr).replace(/^.*: /s, '')})`)

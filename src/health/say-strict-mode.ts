@@ -10,7 +10,9 @@ export async function sayStrictMode(world: World, checks: readonly CheckResult[]
   try {
     const isStrict = await firstThatAnswers(masterNames(world), async master => {
       const host = await world.hosts.host(master)
-      return (await host.run(isStrictScript, { as: 'root', within: 10_000 })).exit === 0
+      return (
+        (await host.run(isStrictScript, { purpose: 'checking for strict mode', as: 'root', within: 10_000 })).exit === 0
+      )
     })
     return isStrict ? noStrictMode : undefined
   } catch {

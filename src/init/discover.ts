@@ -65,7 +65,7 @@ export async function discover(
     say(`Asking ${input.master} …`)
     const host = await logins.reachFirst()
     const as = await whoAsks(host, say)
-    const { roles } = readNode((await host.run(nodeScript, { as, within })).stdout)
+    const { roles } = readNode((await host.run(nodeScript, { purpose: 'reading its role', as, within })).stdout)
     const isEnsemble =
       input.expected === 'zookeeper'
         ? !roles.includes('master')
@@ -92,7 +92,8 @@ async function ask(hosts: Logins, as: RunAs, say: (text: string) => void): Promi
   const first = hosts.first.name
   const host = await hosts.host(first)
   const { clusterId, detectIp } = await askMaster(host, as)
-  if ((await host.run(isStrictScript, { as, within })).exit === 0) throw refuse(noStrictMode)
+  if ((await host.run(isStrictScript, { purpose: 'checking for strict mode', as, within })).exit === 0)
+    throw refuse(noStrictMode)
   if (detectIp !== first) await hosts.reachFirst(detectIp)
   const rows = await clusterStatus(serviceOn({ hosts }, first, 'exhibitor'))
   const addresses = [...new Set([...rows.map(({ hostname }) => hostname), detectIp])]
@@ -157,7 +158,7 @@ async function discoverAgents(
 /** Only the cluster file can say where the password for sudo is, so init has to do without. */
 async function whoAsks(host: Host, say: (text: string) => void): Promise<Asker> {
   try {
-    await host.run('true', { as: 'root', within })
+    await host.run('true', { purpose: 'trying sudo', as: 'root', within })
     return 'root'
   } catch (error) {
     if (!(error instanceof SudoRefused)) throw error
@@ -168,11 +169,13 @@ async function whoAsks(host: Host, say: (text: string) => void): Promise<Asker> 
 
 /** Without the domain. */
 async function hostName(host: Host): Promise<string> {
-  return (await host.run('hostname -s', { as: 'login', within })).stdout.trim()
+  return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', within })).stdout.trim()
 }
 
 async function askMaster(host: Host, as: RunAs): Promise<{ readonly clusterId: string; readonly detectIp: string }> {
-  const { roles, clusterId, detectIp } = readNode((await host.run(nodeScript, { as, within })).stdout)
+  const { roles, clusterId, detectIp } = readNode(
+    (await host.run(nodeScript, { purpose: 'identifying the node', as, within })).stdout,
+  )
   if (!roles.includes('master'))
     throw refuse(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)
   if (!clusterId) throw refuse(`${host.name} can't be identified: /${clusterIdFile} is missing.`)

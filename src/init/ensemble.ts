@@ -104,7 +104,9 @@ async function serverOn(
   )
   const address = candidates.find(one => addresses.includes(one)) ?? candidates[0]
   if (address === undefined) throw refuse(`${host.name} has no IPv4 address.`)
-  const hostname = (await host.run('hostname -s', { as: 'login', within })).stdout.trim()
+  const hostname = (
+    await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', within })
+  ).stdout.trim()
   return { ...found, host, address, hostname }
 }
 
@@ -132,7 +134,12 @@ function whyNoServer({ name }: Host, looked: readonly PromiseSettledResult<Serve
 /** As the member resolves it: this host may not know the name. */
 async function addressOn(host: Host, name: string): Promise<string> {
   if (isIPv4(name)) return name
-  const { stdout } = await host.run('getent ahostsv4 -- "$1"', { as: 'login', args: [name], within })
+  const { stdout } = await host.run('getent ahostsv4 -- "$1"', {
+    purpose: "resolving a member's name",
+    as: 'login',
+    args: [name],
+    within,
+  })
   const [address = ''] = stdout.split(/\s/)
   if (isIPv4(address)) return address
   throw refuse(`${host.name} knows no IPv4 address of the member ${name}.`)

@@ -54,7 +54,7 @@ async function execOn(
     const host = await hosts.host(node)
     const begun = performance.now()
     const args = [String(within), ...command]
-    const ran = await host.run(script, { as, args, within: within * 1000 + grace })
+    const ran = await host.run(script, { purpose: 'running your command', as, args, within: within * 1000 + grace })
     const timedOut = timeoutExits.includes(ran.exit) && performance.now() - begun >= within * 1000
     return { node, ...ran, timedOut }
   } catch (error) {

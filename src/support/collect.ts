@@ -110,7 +110,12 @@ const ofMaster =
   (node: NodeName): readonly Source[] => {
     const run = async (script: string, ...args: readonly string[]): Promise<string> => {
       const host = await world.hosts.host(node)
-      const { exit, stdout, stderr } = await host.run(script, { as: 'root', args, within: 60_000 })
+      const { exit, stdout, stderr } = await host.run(script, {
+        purpose: 'collecting for support',
+        as: 'root',
+        args,
+        within: 60_000,
+      })
       if (exit !== 0 && stdout === '') throw new Failed(failureOf({ exit, stderr }))
       return stdout
     }

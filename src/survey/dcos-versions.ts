@@ -14,7 +14,9 @@ export async function versionsNow(world: Pick<World, 'file' | 'hosts'>): Promise
   const found = new Set<string>()
   const asked = masterNames(world).map(async name => {
     const host = await world.hosts.host(name)
-    const { version } = readNode((await host.run(nodeScript, { as: 'login', within })).stdout)
+    const { version } = readNode(
+      (await host.run(nodeScript, { purpose: 'reading its version', as: 'login', within })).stdout,
+    )
     if (version !== undefined) found.add(version)
   })
   await Promise.race([Promise.allSettled(asked), pause(within, undefined, { ref: false })])

@@ -62,7 +62,12 @@ export async function surveyHoldings(
 
 async function said(world: World, node: NodeName, script: string, args: readonly string[] = []): Promise<string> {
   const host = await world.hosts.host(node)
-  const { exit, stdout, stderr } = await host.run(script, { as: 'root', args, within: scriptWithin })
+  const { exit, stdout, stderr } = await host.run(script, {
+    purpose: 'listing what it holds',
+    as: 'root',
+    args,
+    within: scriptWithin,
+  })
   if (exit === 0) return stdout
   throw refused(`Can't find out what ${node} has: ${failureOf({ exit, stderr })}.`)
 }

@@ -14,9 +14,15 @@ export async function nodeHost(world: Pick<World, 'hosts' | 'file'>, name: NodeN
   // How far the masters are from each other matters, not how far an agent is from them.
   const isMaster = masters.some(master => master.name === name)
   const others = isMaster ? masters.flatMap(master => (master.name === name ? [] : [master.address])) : []
-  return readNodeHost(await askAsRoot(world, name, nodeHostScript, { args: others, within: scriptWithin }))
+  return readNodeHost(
+    await askAsRoot(world, name, nodeHostScript, {
+      purpose: 'inspecting the host',
+      args: others,
+      within: scriptWithin,
+    }),
+  )
 }
 
 /** Only clock, disks, packages and IAM database, at once. @throws as `askAsRoot` */
 export const hostBasics = async (world: Pick<World, 'hosts'>, name: NodeName): Promise<NodeHost> =>
-  readNodeHost(await askAsRoot(world, name, hostBasicsScript, { within: scriptWithin }))
+  readNodeHost(await askAsRoot(world, name, hostBasicsScript, { purpose: 'inspecting the host', within: scriptWithin }))

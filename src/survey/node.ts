@@ -30,7 +30,7 @@ export async function askNode(world: Pick<World, 'hosts' | 'atLogin'>, name: Nod
   const host = await world.hosts.host(name)
   const known = usesAnswersAgain(world) && world.atLogin?.get(name)
   if (known && performance.now() - known.at < loginGoodFor) return known.status
-  const ran = await host.run(nodeScript, { as: 'root', within: scriptWithin })
+  const ran = await host.run(nodeScript, { purpose: 'reading its state', as: 'root', within: scriptWithin })
   if (ran.exit === 0) return readNode(ran.stdout)
   throw refused(`Can't find out the state of ${name}: ${failureOf(ran)}.`)
 }

@@ -36,7 +36,10 @@ export async function refusedAgents(world: World, missing: readonly NodeName[]):
   const asked = known.slice(0, mostAsked).map(({ name }) => name)
   const { gone } = await registryOf(await leadingMesos(world))
   const found = await mapParallel(asked, nodesAtOnce, async node => {
-    const answer = askAsRoot(world, node, agentRefusalScript, { within: askWithin }).then(readAgentOnDisk)
+    const answer = askAsRoot(world, node, agentRefusalScript, {
+      purpose: 'asking why the agent is refused',
+      within: askWithin,
+    }).then(readAgentOnDisk)
     const late = () => new Failed(`${node} did not answer`)
     return { node, disk: await withTimeLimit(askWithin, answer, late).catch(() => undefined) }
   })

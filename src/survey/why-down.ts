@@ -23,7 +23,9 @@ type Nodes = Pick<World, 'hosts' | 'file'>
 export async function adviseOnHost({ hosts }: Nodes, node: NodeName): Promise<string | undefined> {
   try {
     const host = await hosts.host(node)
-    const { value } = readSaid((await host.run(hostCausesScript, { as: 'root', within: 10_000 })).stdout)
+    const { value } = readSaid(
+      (await host.run(hostCausesScript, { purpose: 'looking for causes', as: 'root', within: 10_000 })).stdout,
+    )
     const full = value('full')
     if (full?.startsWith('/'))
       return `free space on ${node}, since ${quoteIfNeeded(full)} is full; what fills it:  dcosctl disk ${node}`

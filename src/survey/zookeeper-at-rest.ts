@@ -59,6 +59,7 @@ async function memberAtRest(
   server: ZookeeperServer,
 ): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
   const { exit, stdout, stderr } = await host.run(inDataFolders(server, memberScript), {
+    purpose: "listing ZooKeeper's files",
     as: server,
     args: [server.root],
     within: scriptWithin,
@@ -84,6 +85,7 @@ async function memberAtRest(
 async function lastLogged(host: Host, server: ZookeeperServer, logs: readonly string[]): Promise<bigint | undefined> {
   for (const name of logs.toReversed()) {
     const stdout = await host.stream(inDataFolders(server, logScript), {
+      purpose: "reading ZooKeeper's log",
       as: server,
       args: [server.root, name],
       idleWithin,

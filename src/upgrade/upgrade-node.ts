@@ -65,7 +65,7 @@ const isInstalled = ({ version, packages }: NodeStatus, script: ActionOf<'upgrad
 
 /** Starts what pkgpanda has stopped. Its recovery at boot does not. */
 const startAgain = (world: World, node: string): Promise<string> =>
-  askAsRoot(world, node, startServices, { within: 60_000 })
+  askAsRoot(world, node, startServices, { purpose: 'starting its services', within: 60_000 })
 
 /** Milliseconds. DC/OS completes an interrupted installation when the node boots, if nothing was moved yet. */
 const setupWithin = 120_000

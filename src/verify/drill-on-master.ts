@@ -146,7 +146,12 @@ async function serverOfMember(
 }
 
 async function findServerOn(host: Host, home: string | undefined): Promise<FoundServer> {
-  const { exit, stdout, stderr } = await host.run(findServerScript, { as: 'root', args: [home ?? ''], within })
+  const { exit, stdout, stderr } = await host.run(findServerScript, {
+    purpose: 'looking for ZooKeeper',
+    as: 'root',
+    args: [home ?? ''],
+    within,
+  })
   if (exit === 0) return parseFound(stdout)
   throw new DcosctlError('REFUSED', {
     what: `No scratch ZooKeeper can be started on ${host.name}: ${endOfOutput(stderr)}.`,
@@ -175,7 +180,7 @@ async function requireRoom(host: Host, files: UnpackedFiles): Promise<void> {
  * The login user, who can read everything with sudo anyway; for root, the user who runs ZooKeeper.
  */
 async function unprivilegedUser(host: Host, server: ServiceData): Promise<string> {
-  const { stdout } = await host.run('id -un', { as: 'login', within })
+  const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', within })
   if (stdout.trim() !== 'root') return stdout.trim()
   const shown = server.owner ?? (await runStep(host, 'systemctl show -p User "$1"', [server.unit]))
   const owner = shown.trim().replace(/^User=/, '')

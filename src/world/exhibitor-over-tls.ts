@@ -15,7 +15,12 @@ export async function askExhibitorOverTls(
   within: number,
 ): Promise<ServiceAnswer | undefined> {
   const args = [host.address, path, String(within / 1000)]
-  const ran = await host.run(askOverTlsScript, { as: 'root', args, within: within + 5_000 })
+  const ran = await host.run(askOverTlsScript, {
+    purpose: 'asking Exhibitor over TLS',
+    as: 'root',
+    args,
+    within: within + 5_000,
+  })
   if (ran.exit === noCertificate) return undefined
   if (ran.exit !== 0)
     throw new StrangeAnswer(host.name, {

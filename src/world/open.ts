@@ -132,7 +132,11 @@ async function checkIdentity(
   node: Node,
   mayBeEmpty: boolean,
 ): Promise<NodeStatus | undefined> {
-  const { stdout, exit } = await host.run(nodeScript, { as: ssh.sudoPassword ? 'login' : 'root', within: scriptWithin })
+  const { stdout, exit } = await host.run(nodeScript, {
+    purpose: 'identifying the node',
+    as: ssh.sudoPassword ? 'login' : 'root',
+    within: scriptWithin,
+  })
   const status = readNode(stdout)
   const meant = { ...node, clusterId: cluster.id, mayBeEmpty }
   const wrong = identityProblems(status, meant)

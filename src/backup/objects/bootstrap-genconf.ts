@@ -33,7 +33,7 @@ export const bootstrapGenconf: OpenSource = async (world, { from }, signal) => {
   const { genconf, serve } = bootstrap
   const host = await world.hosts.host(from)
   const args = [genconf, serve ? 'serve' : '']
-  const stdout = await host.stream(script, { as: 'root', args, idleWithin, signal })
+  const stdout = await host.stream(script, { purpose: 'copying genconf', as: 'root', args, idleWithin, signal })
   const { plain, result } = decodeWhileCopying(stdout, readGenconfArchive)
   return { plain, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
 }

@@ -34,7 +34,7 @@ cat <&3
 
 export const etcd: OpenSource = async (world, { from }, signal) => {
   const host = await world.hosts.host(from)
-  const stdout = await host.stream(script, { as: 'root', idleWithin, signal })
+  const stdout = await host.stream(script, { purpose: 'backing up etcd', as: 'root', idleWithin, signal })
   const { plain, result } = decodeWhileCopying(stdout, readEtcdBackup)
   return { plain, content: () => ({ kind: 'etcd', from, ...result() }) }
 }

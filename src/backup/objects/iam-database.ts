@@ -7,7 +7,12 @@ import { idleWithin, type OpenSource } from './source.ts'
 
 export const iamDatabase: OpenSource = async (world, { from }, signal) => {
   const host = await world.hosts.host(from)
-  const stdout = await host.stream(`${backUpIam}\n`, { as: 'root', idleWithin, signal })
+  const stdout = await host.stream(`${backUpIam}\n`, {
+    purpose: 'dumping the IAM database',
+    as: 'root',
+    idleWithin,
+    signal,
+  })
   const { plain, result } = decodeWhileCopying(stdout, readSqlDump)
   return { plain, content: () => ({ kind: 'iam-database', from, ...result() }) }
 }

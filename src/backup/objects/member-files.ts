@@ -33,7 +33,7 @@ export const memberFiles: OpenSource = async (world, { from }, signal) => {
   ].flat()
   const host = await world.hosts.host(from)
   const { plain, result } = decodeWhileCopying(
-    await host.stream(script, { as: { user }, args, idleWithin, signal }),
+    await host.stream(script, { purpose: 'copying its settings', as: { user }, args, idleWithin, signal }),
     readNodeFiles,
   )
   return { plain, content: () => ({ kind: 'node-files', from, files: result().files }) }

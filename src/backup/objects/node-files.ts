@@ -71,7 +71,7 @@ ${shipping}`
 
 export const nodeFiles: OpenSource = async (world, { from }, signal) => {
   const host = await world.hosts.host(from)
-  const stdout = await host.stream(script, { as: 'root', idleWithin, signal })
+  const stdout = await host.stream(script, { purpose: 'copying its settings', as: 'root', idleWithin, signal })
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
     const { files, clusterId, version } = await readNodeFiles(copy)
     if (clusterId === world.file.cluster.id) return version === undefined ? { files } : { files, version }

@@ -34,6 +34,6 @@ async function hotCopy(world: World, node: NodeName, signal: AbortSignal): Promi
   const host = await world.hosts.host(node)
   const data = await mesosDataOn(world, node)
   const script = logCopyScript({ root: data.root, within: withinSeconds })
-  const stdout = await host.stream(script, { as: data, idleWithin, signal })
+  const stdout = await host.stream(script, { purpose: 'copying the replicated logs', as: data, idleWithin, signal })
   return stdout
 }

@@ -45,7 +45,7 @@ export async function stoppedCopy(
   const host = await world.hosts.host(node)
   const script = service === 'zookeeper' ? keptZookeeperScript : keptLogsScript
   const data = await serviceToStop(world, node, service, run)
-  const options = { as: data, args: [data.copy], idleWithin, signal }
+  const options = { purpose: 'reading the stopped copy', as: data, args: [data.copy], idleWithin, signal }
   const stdout = await host.stream(script, options)
   return stdout
 }

@@ -112,7 +112,13 @@ export async function hotCopy(
 ): Promise<AsyncIterable<Uint8Array>> {
   const host = await world.hosts.host(from)
   const server = zookeeperOn(world, from)
-  const options = { as: server, args: [server.root], idleWithin, ...(signal && { signal }) }
+  const options = {
+    purpose: "copying ZooKeeper's files",
+    as: server,
+    args: [server.root],
+    idleWithin,
+    ...(signal && { signal }),
+  }
   return host.stream(inDataFolders(server, `anyEpoch=${anyEpoch ? 'yes' : ''}\n${zookeeperCopyScript}`), options)
 }
 

@@ -17,7 +17,11 @@ export async function lookAtNode(world: World, node: NodeName): Promise<LookedAt
   await world.hosts.host(node)
   const asked = Date.now() / 1000
   const found = readNodeEvidence(
-    await askAsRoot(world, node, nodeEvidenceScript, { within: 30_000, maxBytes: 512 * 1024 }),
+    await askAsRoot(world, node, nodeEvidenceScript, {
+      purpose: 'looking for causes',
+      within: 30_000,
+      maxBytes: 512 * 1024,
+    }),
   )
   return found.now === undefined ? found : { ...found, ahead: [found.now - Date.now() / 1000, found.now + 1 - asked] }
 }

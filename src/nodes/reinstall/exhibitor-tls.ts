@@ -55,7 +55,11 @@ export const restoreExhibitorTls: Does<'restore-exhibitor-tls'> = {
 
   async perform({ node, source }, world) {
     const files = await tlsFilesIn((await openSource(world, source)).plain())
-    const run = (script: string) => askAsRoot(world, node, `set -e; umask 022\n${script}`, { within: 60_000 })
+    const run = (script: string) =>
+      askAsRoot(world, node, `set -e; umask 022\n${script}`, {
+        purpose: "installing Exhibitor's certificates",
+        within: 60_000,
+      })
     await run(`${rootFolderFunctions}rootsFolder ${staging}`)
     const host = await world.hosts.host(node)
     // Exhibitor's unit gives the key stores to its group, which may not exist yet.

@@ -10,5 +10,7 @@ export type Inventory = NodeStatus & ReturnType<typeof readInventory> & { readon
 export const inventoryOf = async (world: World, name: NodeName): Promise<Inventory> => ({
   name,
   ...(await askNode(world, name)),
-  ...readInventory(await askAsRoot(world, name, inventoryScript, { within: 30_000 })),
+  ...readInventory(
+    await askAsRoot(world, name, inventoryScript, { purpose: 'listing what is installed', within: 30_000 }),
+  ),
 })

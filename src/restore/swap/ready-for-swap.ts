@@ -33,7 +33,12 @@ async function troubleOn(
     const runs = (await askNode(world, node)).version
     if (runs !== version) return `runs DC/OS ${runs ?? 'of an unknown version'}`
     const host = await world.hosts.host(node)
-    const { exit, stdout, stderr } = await host.run(script, { as: 'root', args: [root, unit], within: 15_000 })
+    const { exit, stdout, stderr } = await host.run(script, {
+      purpose: 'checking it for a restore',
+      as: 'root',
+      args: [root, unit],
+      within: 15_000,
+    })
     if (exit !== 0) return stderr.trim()
     return Number(stdout) >= room ? undefined : `only ${Number(stdout)} KiB free in ${root}`
   } catch (error) {

@@ -40,7 +40,12 @@ export const restoredDataServes: Ask<'restored-data-serves'> = async (check, wor
 
 async function epochOn(world: World, node: string, what: ReplacedData, image: string): Promise<string | undefined> {
   const host = await world.hosts.host(node)
-  const { stdout } = await host.run(script, { as: 'root', args: [nodeBase, image, what], within: 15_000 })
+  const { stdout } = await host.run(script, {
+    purpose: 'reading the restored epoch',
+    as: 'root',
+    args: [nodeBase, image, what],
+    within: 15_000,
+  })
   return stdout.trim().split('\n').at(-1) || undefined
 }
 

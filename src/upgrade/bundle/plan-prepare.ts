@@ -48,7 +48,8 @@ export async function planPrepare(world: World, flags: PrepareFlags, by: string)
   const pathRisks = checkPath(from, to, accept)
 
   const { variant, installerSha256, config } = await surveyBootstrap(world, genconf, installer)
-  const askMaster = (script: string) => askAsRoot(world, master.name, script, { within: 30_000 })
+  const askMaster = (script: string) =>
+    askAsRoot(world, master.name, script, { purpose: 'reading its installation', within: 30_000 })
   const installed = variantIn(await askMaster(`cat /${versionFile}`))
   if (installed && variant && installed !== variant)
     throw refused(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)

@@ -15,7 +15,10 @@ export const keepConfig: Does<'keep-config'> = {
     (await askBootstrap(world, '[ ! -e "$1" ] || echo there', `${genconf}/${name}`)) ? 'in-place' : 'absent',
 
   async perform({ master, genconf, name }, world) {
-    const text = await askAsRoot(world, master, runningConfigScript, { within: 30_000 })
+    const text = await askAsRoot(world, master, runningConfigScript, {
+      purpose: 'reading its configuration',
+      within: 30_000,
+    })
     await askBootstrap(world, foreignScript, genconf, genconf)
     const host = await world.hosts.host(bootstrapName)
     await host.put(`${genconf}/${name}`, Buffer.from(text), { as: 'root', mode: 0o600 })
