@@ -14,6 +14,10 @@ export interface PrepareOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
   readonly doubts: readonly string[]
 }
 
+/** The installer leaves its folders with mode 0777 (dcos/dcos gen/util.py), and root must not write there. */
+const protectServedFiles = (genconf: string): Step<Action> =>
+  step('protect', 'Make the served files read-only for other users', { do: 'protect-served-files', genconf })
+
 export function prepareBundle({ cluster, bundle, keepAs, changed, doubts, accepted }: PrepareOptions): DcosPlan {
   const { master, genconf, from, to } = bundle
   return {
@@ -36,6 +40,7 @@ export function prepareBundle({ cluster, bundle, keepAs, changed, doubts, accept
     accepted,
     stages: stages(
       stage('bundle', 'Prepare the bundle on the bootstrap host', [
+        protectServedFiles(genconf),
         step('keep-config', 'Keep the configuration that runs now', {
           do: 'keep-config',
           master,
@@ -53,8 +58,11 @@ export interface BundlePlace {
   readonly name: string
 }
 
-export const serveToNewNodes = ({ genconf, name }: BundlePlace): Step<Action> =>
-  step('serve-bundle', 'Serve the new bundle to new nodes', { do: 'serve-bundle', genconf, bundle: name })
+export const serveToNewNodes = ({ genconf, name }: BundlePlace): readonly Step<Action>[] => [
+  // Somebody may have run the installer by hand since the bundle was prepared.
+  protectServedFiles(genconf),
+  step('serve-bundle', 'Serve the new bundle to new nodes', { do: 'serve-bundle', genconf, bundle: name }),
+]
 
 export const finishBundle = (cluster: DcosPlan['cluster'], bundle: BundlePlace, version: string): DcosPlan => ({
   format: 1,
@@ -66,5 +74,5 @@ export const finishBundle = (cluster: DcosPlan['cluster'], bundle: BundlePlace, 
   title: `Serve DC/OS ${version} to new nodes of ${cluster.name}`,
   notes: [],
   accepted: [],
-  stages: stages(stage('bundle', 'Exchange the files on the bootstrap host', [serveToNewNodes(bundle)])),
+  stages: stages(stage('bundle', 'Exchange the files on the bootstrap host', serveToNewNodes(bundle))),
 })

@@ -95,7 +95,7 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
           patience.cluster,
         ),
         asBefore(agents, facts.marathon, patience.cluster),
-        ...(options.bundle ? [serveToNewNodes(options.bundle)] : []),
+        ...(options.bundle ? serveToNewNodes(options.bundle) : []),
       ]),
     ),
   }

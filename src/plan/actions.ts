@@ -186,6 +186,8 @@ export const action = z.discriminatedUnion('do', [
    */
   z.strictObject({ do: z.literal('copy-stopped'), node: nodeName, service }),
   z.strictObject({ do: z.literal('start-again'), node: nodeName, service }),
+  /** Removes the write permission of group and others from genconf/serve and all below it. */
+  z.strictObject({ do: z.literal('protect-served-files'), genconf: hostPath }),
   /** Copies the configuration that this master runs to genconf. */
   z.strictObject({ do: z.literal('keep-config'), master: nodeName, genconf: hostPath, name: objectName }),
   /** The bundle is named like the run. `master` tries to download its script. */

@@ -46,6 +46,8 @@ export function describeAction(action: Action): readonly string[] {
         ...action.objects.map(({ name, from, orElse = [] }) => `${name} from ${[from, ...orElse].join(', or ')}`),
         ...action.absent.map(({ what, why }) => `not included: ${what}: ${why}`),
       ]
+    case 'protect-served-files':
+      return [`chmod go-w in ${action.genconf}/serve, without following links`]
     case 'keep-config':
       return [`as ${action.genconf}/${action.name}`]
     case 'generate-bundle':

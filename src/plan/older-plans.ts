@@ -1,6 +1,62 @@
-// Plans and journals of older versions don't say which lock they need.
+// Keeps the plans of older versions running: they lack their lock, and steps that were added since.
 import { z } from 'zod'
-import type { PlanLock } from './types.ts'
+import type { Action } from './actions.ts'
+import type { Check } from './checks.ts'
+import type { DcosPlan } from './dcos-plan.ts'
+import type { Gate, LanePart, Part, PlanLock, Step } from './types.ts'
+
+type DcosPart = Part<Action, Check>
+type PartName = Action['do'] | Check['ask']
+
+/**
+ * What was added to runbooks whose plans can be saved. Each row has the actions of one feature, and
+ * the checks that can't pass without them. Other new gates need no row: they are asked anyway.
+ */
+const additions: readonly (readonly PartName[])[] = [
+  // 0.4.0
+  ['put-group', 'remove-group'],
+  // 0.5.0
+  ['protect-served-files'],
+]
+
+/** Returns the new plan without the additions that the saved one has nothing of: nobody approved them. */
+export function omitAddedSteps(saved: DcosPlan, now: DcosPlan, rows = additions): DcosPlan {
+  const approved = listPartNames(saved)
+  const omitted = new Set(rows.filter(row => !row.some(name => approved.has(name))).flat())
+  const isKept = (part: Step<Action> | Gate<Check>) => !omitted.has(getName(part))
+  const inLane = (part: LanePart<Action, Check>): readonly LanePart<Action, Check>[] => {
+    if (part.kind !== 'during') return isKept(part) ? [part] : []
+    const parts = part.parts.filter(isKept)
+    return isKept(part.open) ? [{ ...part, parts }] : parts
+  }
+  const inStage = (part: DcosPart): readonly DcosPart[] => {
+    if (part.kind !== 'rolling') return inLane(part)
+    const lanes = part.lanes.map(lane => ({ ...lane, parts: lane.parts.flatMap(inLane) }))
+    return losesAllSteps([part], [{ ...part, lanes }]) ? [] : [{ ...part, lanes }]
+  }
+  const stages = now.stages.flatMap(stage => {
+    const parts = stage.parts.flatMap(inStage)
+    return losesAllSteps(stage.parts, parts) ? [] : [{ ...stage, parts }]
+  })
+  return { ...now, stages }
+}
+
+/** Returns the actions and checks that occur anywhere in the plan. */
+export const listPartNames = ({ stages }: DcosPlan): ReadonlySet<PartName> =>
+  new Set(stages.flatMap(({ parts }) => parts.flatMap(flatten)).map(getName))
+
+const getName = (part: Step<Action> | Gate<Check>): PartName => (part.kind === 'step' ? part.action.do : part.check.ask)
+
+function flatten(part: DcosPart): readonly (Step<Action> | Gate<Check>)[] {
+  if (part.kind === 'rolling') return part.lanes.flatMap(({ parts }) => parts.flatMap(flatten))
+  return part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]
+}
+
+/** Such a stage or rolling was added as a whole, so its gates go with its steps. */
+function losesAllSteps(before: readonly DcosPart[], after: readonly DcosPart[]): boolean {
+  const hasSteps = (parts: readonly DcosPart[]) => parts.flatMap(flatten).some(({ kind }) => kind === 'step')
+  return hasSteps(before) && !hasSteps(after)
+}
 
 const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook: z.string(), stages: z.unknown() })
 

@@ -33,7 +33,7 @@ import { swapData } from '../restore/swap/swap-data.ts'
 import { layEmptyZookeeper } from '../restore/zookeeper/lay-empty-zookeeper.ts'
 import { layZookeeperImage } from '../restore/zookeeper/lay-zookeeper-image.ts'
 import { giveZookeeperUnit } from '../restore/zookeeper/members-ready.ts'
-import { generateBundle, keepConfig, serveBundle } from '../upgrade/bundle/steps.ts'
+import { generateBundle, keepConfig, protectServedFiles, serveBundle } from '../upgrade/bundle/steps.ts'
 import { upgradeNode } from '../upgrade/upgrade-node.ts'
 import { signBackup } from '../verify/sign-backup.ts'
 import type { World } from '../world/world.ts'
@@ -42,6 +42,7 @@ export const performers: Performers<Action, World> = {
   'take-backup': takeBackup,
   'copy-stopped': copyStopped,
   'start-again': startAgain,
+  'protect-served-files': protectServedFiles,
   'keep-config': keepConfig,
   'generate-bundle': generateBundle,
   'serve-bundle': serveBundle,

@@ -7,6 +7,7 @@ import { limitDeletions, planDifferences } from '../plan/compare.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
 import { optionsOf } from '../plan/made-from.ts'
+import { listPartNames, omitAddedSteps } from '../plan/older-plans.ts'
 import type { MadeFrom } from '../plan/types.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { World } from '../world/world.ts'
@@ -108,7 +109,7 @@ export async function planAgain(world: World, { path, plan: saved, madeFrom }: S
   if (madeFrom.length === 0) return { ...saved, lock: 'none', stages: [] }
   let differences: readonly string[] = []
   for (const options of madeFrom) {
-    const now = withGroupsAsSaved(saved, await planFrom(world, options, saved))
+    const now = omitAddedSteps(saved, await planFrom(world, options, saved))
     const found = planDifferences(saved, now)
     if (found.length === 0) return limitDeletions(saved, now)
     if (differences.length === 0 || found.length < differences.length) differences = found
@@ -121,16 +122,10 @@ export async function planAgain(world: World, { path, plan: saved, madeFrom }: S
   )
 }
 
-const changesGroups = ({ parts }: DcosPlan['stages'][number]): boolean =>
-  parts.some(part => part.kind === 'step' && (part.action.do === 'put-group' || part.action.do === 'remove-group'))
-
-/** Plans from before 0.4 leave Marathon's groups alone, and still run. */
-const withGroupsAsSaved = (saved: DcosPlan, now: DcosPlan): DcosPlan =>
-  saved.stages.some(changesGroups) ? now : { ...now, stages: now.stages.filter(stage => !changesGroups(stage)) }
-
 const mostShown = 10
 
-async function planFrom(world: World, from: MadeFrom, { accepted, stages }: DcosPlan): Promise<DcosPlan> {
+async function planFrom(world: World, from: MadeFrom, saved: DcosPlan): Promise<DcosPlan> {
+  const { accepted } = saved
   if (from.command === 'restore') {
     const { planRestoreFrom } = await import('../restore/plan-restore.ts')
     return planRestoreFrom(world, from, accepted)
@@ -138,8 +133,6 @@ async function planFrom(world: World, from: MadeFrom, { accepted, stages }: Dcos
   const { planUpgrade } = await import('../upgrade/plan.ts')
   const { whoami } = await import('../cli/whoami.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
-  const withoutBundle = !stages.some(({ parts }) =>
-    parts.some(part => part.kind === 'step' && part.action.do === 'serve-bundle'),
-  )
+  const withoutBundle = !listPartNames(saved).has('serve-bundle')
   return planUpgrade(world, { scriptUrl: from.scriptUrl, accepted, withoutBundle }, whoami().user)
 }

@@ -28,6 +28,8 @@ export async function setUpBootstrapHost(lab: Lab): Promise<{ host: string; genc
     `chmod +x /usr/bin/docker && cd ${genconf}/.. && bash ${installerPath(installed)} && rm *.tar`,
     120,
   )
+  // These two were there before; the installer would have made them like its other folders.
+  await onNode(lab, 'm1', `chmod 777 ${genconf}/serve ${genconf}/serve/bootstrap`)
   const running = userConfig(parse(await onNode(lab, 'm1', `cat ${genconf}/config.yaml`)))
   for (const master of masters) await put(master, '/opt/mesosphere/etc/user.config.full.yaml', running)
   return { host: lab.node('m1').address, genconf }

@@ -117,6 +117,7 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
     roles: ['kafka-role'],
     volumes: [{ id: 'volume-1', mib: 1024 }],
   },
+  'protect-served-files': { do: 'protect-served-files', genconf: '/srv/genconf' },
   'keep-config': { do: 'keep-config', master: 'm1', genconf: '/srv/genconf', name: 'config-2.1.1-0a1b2c3d.yaml' },
   'generate-bundle': {
     do: 'generate-bundle',

@@ -9,7 +9,7 @@ import { planAgain } from '../../src/runs/saved-plan.ts'
 import { preparedBundles } from '../../src/upgrade/bundle/bootstrap-host.ts'
 import { planFinish } from '../../src/upgrade/bundle/plan-finish.ts'
 import { type PrepareFlags, planPrepare } from '../../src/upgrade/bundle/plan-prepare.ts'
-import { serveBundle } from '../../src/upgrade/bundle/steps.ts'
+import { protectServedFiles, serveBundle } from '../../src/upgrade/bundle/steps.ts'
 import { planUpgrade } from '../../src/upgrade/plan.ts'
 import { notInstalled, unless } from '../needs.ts'
 import { entryFiles, type FakeBootstrap, fakeBootstrap } from './fake-bootstrap.ts'
@@ -31,12 +31,13 @@ const planned = ({ world, installer }: FakeBootstrap, flags: Partial<PrepareFlag
 const actionsOf = ({ stages }: DcosPlan) =>
   stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'step' ? [part.action] : []))
 
+const perform = <D extends Action['do']>({ world }: FakeBootstrap, action: ActionOf<D>, run = context.run) =>
+  performers[action.do].perform(action, world, { ...context, run })
+
 /** Returns the evidence of the last step. */
-async function carryOut({ world }: FakeBootstrap, plan: DcosPlan, run = context.run): Promise<string> {
-  const perform = <D extends Action['do']>(action: ActionOf<D>) =>
-    performers[action.do].perform(action, world, { ...context, run })
+async function carryOut(host: FakeBootstrap, plan: DcosPlan, run = context.run): Promise<string> {
   let evidence = ''
-  for (const action of actionsOf(parsePlan(plan))) evidence = await perform(action)
+  for (const action of actionsOf(parsePlan(plan))) evidence = await perform(host, action, run)
   return evidence
 }
 
@@ -52,7 +53,10 @@ describe('the plan', needs, () => {
     ['there is no file', host => host.sh('rm installer.sh')],
     ['is not an installer of DC/OS', host => host.write('installer.sh', '<html>404</html>')],
     ['installs enterprise DC/OS, but orchard runs open', host => host.write('installer.sh', '# variant: ee\n#EOF#\n')],
-    ['users other than root and you can write to', host => host.sh('chmod o+w genconf/serve/packages')],
+    ['users other than root and you can write to', host => host.sh('mkdir -m 777 genconf/state')],
+    ['users other than root and you can write to', host => host.sh('mkdir -m 777 all; ln -s ../../all genconf/serve')],
+    ['users other than root and you can write to', host => host.sh('mv genconf/serve .; ln -s ../serve genconf')],
+    ['is a hard link', host => host.sh('touch own; chmod 666 own; ln own genconf/serve')],
     ['users other than root and you can write to', host => host.sh('chmod o+w installer.sh')],
     ['users other than root and you can write to', host => host.sh('mkdir -m 777 all; ln -s ../all genconf/ca')],
     ['Docker does not answer', host => host.program('docker', 'exit 1')],
@@ -92,6 +96,92 @@ describe('the plan', needs, () => {
       expect.stringMatching(/^a1: .* not 1.13.1/),
     ])
     expect(JSON.stringify(plan)).not.toContain('sesame')
+  })
+})
+
+describe('the folders that the installer leaves with mode 0777', needs, () => {
+  const asRoot = unless(process.getuid?.() === 0 ? undefined : 'needs root')
+  const protection = ({ genconf }: FakeBootstrap) => ({ do: 'protect-served-files', genconf }) as const
+  const protect = (host: FakeBootstrap) => protectServedFiles.perform(protection(host), host.world, context)
+  const writable = (host: FakeBootstrap) => host.sh('find genconf/serve ! -type l -perm /022').stdout
+  const runInstaller = (host: FakeBootstrap) => host.sh('bash installer.sh')
+  /** Runs `script` once, at the last moment at which others can write to that folder. */
+  const beforeClosing = (host: FakeBootstrap, folder: string, script: string) =>
+    host.program('chmod', `case "$* " in *"/${folder} "*) ${script};; esac; exec /bin/chmod "$@"`)
+
+  test('are closed by the run, with their files, and not by the plan', async () => {
+    const host = await fakeBootstrap()
+    runInstaller(host)
+    const before = writable(host)
+    expect(before).toMatch(/package_lists\n/)
+    expect(before).toMatch(/dcos-config--setup_\w+.tar.xz/)
+
+    const plan = await planned(host)
+    expect(writable(host)).toBe(before)
+    expect(await protectServedFiles.look(protection(host), host.world, context)).toBe('absent')
+    await carryOut(host, plan)
+
+    expect(writable(host)).toBe('')
+    expect(await protectServedFiles.look(protection(host), host.world, context)).toBe('in-place')
+  })
+
+  test('are closed again before the exchange, which still refuses them', async () => {
+    const { host, script, exchange } = await prepared()
+    for (const name of ['m1', 'm2', 'm3']) Object.assign(host.node(name), { packages: packagesOfScript(script) })
+    host.sh('bash installer.sh --generate-node-upgrade-script 2.1.1')
+    await expect(serveBundle.perform(exchange, host.world, context)).rejects.toThrow(/can write to .* chmod -R go-w/)
+
+    await carryOut(host, await planFinish(host.world))
+
+    expect(await serveBundle.look(exchange, host.world, context)).toBe('in-place')
+  })
+
+  test('are still refused by the other steps of a plan without that step', async () => {
+    const host = await fakeBootstrap()
+    const others = actionsOf(await planned(host)).slice(1)
+    expect(others).toHaveLength(2)
+
+    for (const action of others) await expect(perform(host, action)).rejects.toThrow('can write to')
+  })
+
+  test('are not changed below a genconf that others can write to', async () => {
+    const host = await fakeBootstrap()
+    host.sh('chmod 777 genconf')
+
+    await expect(protect(host)).rejects.toThrow('can write to')
+
+    expect(host.sh('stat -c %a genconf/serve').stdout).toBe('777\n')
+  })
+
+  test('may have links among them, which are not followed, even if one takes the place of a folder', async () => {
+    const host = await fakeBootstrap()
+    host.sh('mkdir -pm 777 all/java; chmod 777 all; ln -s packages genconf/serve/old')
+    await planned(host)
+    beforeClosing(host, 'serve', 'rm -r genconf/serve/packages; ln -s ../../all genconf/serve/packages')
+
+    await protect(host)
+
+    expect(host.sh('stat -c %a all all/java genconf/serve').stdout).toBe('777\n777\n755\n')
+  })
+
+  test('are refused with a hard link to a file elsewhere', async () => {
+    const host = await fakeBootstrap()
+    host.sh('touch own; chmod 666 own; ln own genconf/serve/packages')
+
+    await expect(protect(host)).rejects.toThrow('packages/own is a hard link')
+
+    expect(host.sh('stat -c %a own').stdout).toBe('666\n')
+  })
+
+  test.each(['touch', 'mkdir', 'ln -s /'])('are refused after `%s` by another user', asRoot, async make => {
+    const host = await fakeBootstrap()
+    const theirs = 'genconf/serve/packages/java/theirs'
+    beforeClosing(host, 'java', `${make} ${theirs}; chown -h 4242 ${theirs}`)
+
+    await expect(protect(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
+
+    expect(await protectServedFiles.look(protection(host), host.world, context)).toBe('absent')
+    await expect(planned(host)).rejects.toThrow(`${theirs} belongs to neither root nor you`)
   })
 })
 
@@ -200,6 +290,18 @@ describe('serving', needs, () => {
     expect(actionsOf(byHand)).not.toContainEqual(exchange)
   })
 
+  test('a saved plan of 0.4.0 runs without the step that protects the served files', async () => {
+    const { host, scriptUrl, script, exchange } = await prepared()
+    host.node('m1').script = script
+    const usual = await planUpgrade(host.world, { scriptUrl }, 'ops')
+    const stages = usual.stages.map(each => ({ ...each, parts: each.parts.filter(({ id }) => id !== 'after/protect') }))
+    const again = (plan: DcosPlan) =>
+      planAgain(host.world, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
+
+    expect(actionsOf(await again(usual)).at(-2)?.do).toBe('protect-served-files')
+    expect(actionsOf(await again({ ...usual, stages })).slice(1)).toEqual([exchange])
+  })
+
   test('after the upgrade, only a bundle whose packages all masters run is served', async () => {
     const { host, scriptUrl, script, exchange } = await prepared()
     const upgraded = { version: '2.2.1', packages: packagesOfScript(script) }
@@ -210,6 +312,9 @@ describe('serving', needs, () => {
 
     Object.assign(host.node('m3'), upgraded)
 
-    expect(actionsOf(await planFinish(host.world))).toEqual([exchange])
+    expect(actionsOf(await planFinish(host.world))).toEqual([
+      { do: 'protect-served-files', genconf: host.genconf },
+      exchange,
+    ])
   })
 })

@@ -65,6 +65,9 @@ export async function fakeBootstrap() {
     return { exit: status ?? 137, stdout, stderr }
   }
 
+  // As the installer leaves them.
+  sh('find genconf/serve -type d -exec chmod 777 {} +')
+
   const fake = fakeWorld({
     agents: 1,
     store: directoryStore(scratch()),

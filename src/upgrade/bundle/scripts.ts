@@ -16,18 +16,64 @@ umask 022
 ${rootFolderFunctions}${writeFunctions}
 place() { mkdir -p "\${2%/*}"; cp "$1" "$2.part"; synced "$2.part"; mv -f "$2.part" "$2"; synced "\${2%/*}"; }
 digest() { sha256sum <"$1" | cut -d ' ' -f 1; }
-refuseForeign() {
+# refuseWritable LINES PATH...
+refuseWritable() {
   theirs=$(IFS='
-'; set -f; foreign "$@" $(find -H "$genconf" "$serve" "$bundles" -type d -o -type l -o -path "$genconf/bin/*" 2>/dev/null))
-  [ -z "$theirs" ] || refuse "users other than root and you can write to \${theirs%/.}"
+'; set -f; lines=$1; shift; foreign "$@" $lines)
+  [ -z "$theirs" ] || refuse "users other than root and you can write to \${theirs%/.}: correct its owner, or run chmod -R go-w on it"
+}
+# guarded SKIPPED FOLDER...: where root writes or executes. Only root can enter the installer's own folder.
+guarded() {
+  skipped=$1; shift
+  find -H "$@" \\( -path "$bundles/work" -o -path "$skipped" \\) -prune -o \\( -type d -o -type l -o -path "$genconf/bin/*" \\) -print 2>/dev/null
+}
+refuseForeign() { refuseWritable "$(guarded '' "$genconf" "$serve" "$bundles")" "$@"; }
+`
+
+/** The functions take options of find that limit the depth. None follows a link, not even `serve` itself. */
+const servedFileFunctions = `
+otherOwner="! -uid 0 ! -uid $me ! -uid \${SUDO_UID:-0}"
+writable='! -type l -perm /022'
+refuseUnprotectable() {
+  found=$(find "$serve" "$@" $otherOwner -print -quit) || exit
+  [ -z "$found" ] || refuse "$found belongs to neither root nor you: check it, then delete it or change its owner"
+  found=$(find "$serve" "$@" $writable ! -type d -links +1 -print -quit) || exit
+  [ -z "$found" ] || refuse "$found is a hard link that others can write to: check it, then run chmod go-w on it"
 }
 `
 
+/** Prints something if `protectScript` has anything to change or to refuse. */
+export const unprotectedScript = `${common}${servedFileFunctions}
+find "$serve" \\( $otherOwner -o $writable \\) -print -quit
+`
+
+/**
+ * Level by level, from the top: once a folder is closed, nobody can replace what is in it. So each
+ * entry is checked only after its folder was closed, and is still the same when chmod gets it.
+ */
+export const protectScript = `${common}${servedFileFunctions}
+refuseWritable "$genconf"
+depth=0
+while :; do
+  level="-mindepth $depth -maxdepth $depth"
+  found=$(find "$serve" $level -print -quit) || exit
+  [ -n "$found" ] || break
+  refuseUnprotectable $level
+  find "$serve" $level $writable -exec chmod go-w {} + || exit
+  depth=$((depth + 1))
+done
+`
+
 /** `$2`: the installer. Only reads: even its `--version` would unpack it, and load it into Docker. */
-export const surveyScript = `${common}${sayFunction}
+export const surveyScript = `${common}${servedFileFunctions}${sayFunction}
 for file in "$2" "$genconf/config.yaml"; do [ -f "$file" ] || refuse "there is no file $file"; done
 [ -d "$serve" ] || refuse "there is no folder $serve"
-refuseForeign "$2"
+refuseUnprotectable
+# The plan's first step protects serve, but not what links lead to.
+if [ -L "$serve" ]; then refuseForeign "$2"; else
+  targets=$(find "$serve" -type l -exec readlink -f {} \\; | awk -v own="$(readlink -f "$serve")/" 'index($0 "/", own) != 1')
+  refuseWritable "$(guarded "$serve" "$genconf" "$bundles"; echo "$targets")" "$2"
+fi
 head -c 16384 "$2" | grep -aqx '#EOF#' || refuse "$2 is not an installer of DC/OS"
 timeout 20 docker version >/dev/null 2>&1 || refuse 'Docker does not answer, and the installer needs it'
 # Its archive, its image, what it generates, and the copy that is served.

@@ -7,7 +7,23 @@ import type { Does } from '../../world/does.ts'
 import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../../world/node-script.ts'
 import { bootstrapName } from '../../world/world.ts'
 import { askBootstrap, preparedBundles } from './bootstrap-host.ts'
-import { differingScript, exchangeScript, foreignScript, generateScript } from './scripts.ts'
+import {
+  differingScript,
+  exchangeScript,
+  foreignScript,
+  generateScript,
+  protectScript,
+  unprotectedScript,
+} from './scripts.ts'
+
+export const protectServedFiles: Does<'protect-served-files'> = {
+  look: async ({ genconf }, world) => ((await askBootstrap(world, unprotectedScript, genconf)) ? 'absent' : 'in-place'),
+
+  async perform({ genconf }, world) {
+    await askBootstrap(world, protectScript, genconf)
+    return `other users can't write to ${genconf}/serve`
+  },
+}
 
 /** From a master, since config.yaml on the bootstrap host may have been edited already. */
 export const keepConfig: Does<'keep-config'> = {

@@ -51,9 +51,10 @@ function configured({ name, id, files }: Package, config: string): Package {
   return { name, id: `${name}--setup_${sha1(id + config)}`, files: [...unpacked, ...own] }
 }
 
+/** Only the archives that it builds itself, those of the configuration, get their mode from the umask. */
 function write(path: string, content: string | Buffer): void {
   mkdirSync(dirname(`genconf/serve${path}`), { recursive: true })
-  writeFileSync(`genconf/serve${path}`, content)
+  writeFileSync(`genconf/serve${path}`, content, { mode: path.includes('--setup_') ? 0o666 : 0o644 })
 }
 
 /** As Enterprise does (gen/exhibitor_tls_bootstrap.py). */
@@ -69,6 +70,8 @@ async function generate(): Promise<void> {
   console.error('Generating configuration files...')
   validate(settings)
   if (settings.exhibitor_tls_enabled === true) makeAuthority()
+  // As gen/util.py does, from 1.10 to 2.2: every folder from here on has mode 0777.
+  process.umask(0)
   const bootstrapUrl = String(settings.bootstrap_url)
   const packages = image.packages.map(each => configured(each, userConfig(settings)))
   const list = JSON.stringify(packages.map(({ id }) => id))

@@ -154,6 +154,10 @@
   .host.node: string
   .id: string
   .mayReturn: boolean
+<action protect-served-files>:
+  .: object
+  .do: '"protect-served-files"'
+  .genconf: string
 <action put-app>:
   .: object
   .after: string
@@ -1003,12 +1007,12 @@
     <action delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action drain-agent> |
     <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action install-node> | <action
     keep-config> | <action lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action
-    mark-agent-gone> | <action put-app> | <action put-group> | <action put-job> | <action remove-app> | <action
-    remove-backup> | <action remove-group> | <action remove-job> | <action remove-leftover> | <action
-    remove-named-backup> | <action restart-node> | <action restore-exhibitor-tls> | <action restore-subtree> | <action
-    return-to-version> | <action scale-app> | <action serve-bundle> | <action sign-backup> | <action start-after-swap> |
-    <action start-again> | <action start-beside> | <action stop-for-swap> | <action swap-data> | <action take-backup> |
-    <action unreserve> | <action upgrade-node> | object
+    mark-agent-gone> | <action protect-served-files> | <action put-app> | <action put-group> | <action put-job> |
+    <action remove-app> | <action remove-backup> | <action remove-group> | <action remove-job> | <action
+    remove-leftover> | <action remove-named-backup> | <action restart-node> | <action restore-exhibitor-tls> | <action
+    restore-subtree> | <action return-to-version> | <action scale-app> | <action serve-bundle> | <action sign-backup> |
+    <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
+    swap-data> | <action take-backup> | <action unreserve> | <action upgrade-node> | object
   .action.do: string
   .id: string
   .kind: '"step"'
