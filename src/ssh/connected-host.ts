@@ -58,12 +58,21 @@ export class ConnectedHost implements Host {
   }
 
   async run(script: string, options: RunOptions): Promise<ScriptResult> {
-    const { exit, stdout, stderr } = await waitingFor('a command on', this.name, this.#collect(script, options))
-    return { exit, stdout: stdout.toString('utf8'), stderr: stderr.toString('utf8') }
+    return waitingFor('a command on', this.name, this.#collect(script, options))
   }
 
-  async stream(script: string, { as, args = [], signal, idleWithin }: StreamOptions): Promise<Readable> {
-    const talk = { script, as, args, stdin: undefined, sudoPassword: this.#sudoPassword, strict: true, idleWithin }
+  async stream(script: string, options: StreamOptions): Promise<Readable> {
+    const { purpose = 'a script', as, args = [], signal, idleWithin } = options
+    const talk = {
+      purpose,
+      script,
+      as,
+      args,
+      stdin: undefined,
+      sudoPassword: this.#sudoPassword,
+      strict: true,
+      idleWithin,
+    }
     const { stdout, cut } = await runOver(this.#line, talk, { within: idleWithin, signal })
     const stop = () => cut(this.#line.calledOff('a stream'))
     signal?.addEventListener('abort', stop, { once: true })
@@ -104,10 +113,19 @@ export class ConnectedHost implements Host {
     await outputOf(this, `writing ${path}`, putScript, { as, args, stdin: bytes, within: putWithin })
   }
 
-  async #collect(script: string, options: RunOptions): Promise<{ exit: number; stdout: Buffer; stderr: Buffer }> {
-    const { as, args = [], stdin, within, signal, maxBytes = usualOutput } = options
+  async #collect(script: string, options: RunOptions): Promise<ScriptResult> {
+    const { purpose = 'a script', as, args = [], stdin, within, signal, maxBytes = usualOutput } = options
     const began = performance.now()
-    const talk = { script, as, args, stdin, sudoPassword: this.#sudoPassword, strict: false, idleWithin: undefined }
+    const talk = {
+      purpose,
+      script,
+      as,
+      args,
+      stdin,
+      sudoPassword: this.#sudoPassword,
+      strict: false,
+      idleWithin: undefined,
+    }
     const { stdout, ended, cut } = await runOver(this.#line, talk, { within, signal })
     const timer = setTimeout(
       () => cut(this.#line.late('a script', within)),
@@ -125,7 +143,7 @@ export class ConnectedHost implements Host {
         if (size > maxBytes)
           throw new TooMuchOutput(this.name, { what: `a script on ${this.name} printed more than ${maxBytes} bytes` })
       }
-      return { ...(await ended), stdout: Buffer.concat(chunks) }
+      return { ...(await ended), stdout: Buffer.concat(chunks).toString('utf8') }
     } finally {
       clearTimeout(timer)
       signal?.removeEventListener('abort', stop)

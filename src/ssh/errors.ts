@@ -1,6 +1,9 @@
 // The errors of SSH connections, a class for each kind. None contains a secret.
+
 import { DcosctlError, type Ending } from '../base/errors.ts'
 import { joinLines } from '../base/line-breaks.ts'
+import type { FailedProgram } from './failed-program.ts'
+import type { ScriptResult } from './host.ts'
 import type { RunningStep } from './step-state.ts'
 
 /** `node` is its name, or its address if it has no name yet. */
@@ -80,9 +83,9 @@ export class TooMuchOutput extends NodeError {}
 export class ScriptFailed extends NodeError {
   readonly exit: number
   readonly stderr: string
-  constructor(node: string, exit: number, stderr: string, what: string) {
+  constructor(node: string, exit: number, stderr: string, what: string, failedProgram?: FailedProgram) {
     super(node, {
-      what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${endOfOutput(stderr)}` : ''}`,
+      what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${endOfOutput(stderr)}` : ''}${formatFailedProgram(stderr, failedProgram)}`,
       // The latter is what dash says when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
         next: [`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
@@ -127,5 +130,11 @@ export function endOfOutput(text: string): string {
 }
 
 /** Why a script failed, for the middle of a sentence. */
-export const failureOf = ({ exit, stderr }: { readonly exit: number; readonly stderr: string }): string =>
-  endOfOutput(stderr) || `exit ${exit}`
+export const failureOf = ({ exit, stderr, failedProgram }: Omit<ScriptResult, 'stdout'>): string =>
+  (endOfOutput(stderr) || `exit ${exit}`) + formatFailedProgram(stderr, failedProgram)
+
+/** Empty if the program has named itself. */
+function formatFailedProgram(stderr: string, program: FailedProgram | undefined): string {
+  if (!program || endOfOutput(stderr).includes(`${program.name}: `)) return ''
+  return ` (last failed program: ${program.name}, exit ${program.exit})`
+}

@@ -2,6 +2,7 @@
 
 import type { Duplex, Readable } from 'node:stream'
 import type { ServiceAnswer } from '../http/service.ts'
+import type { FailedProgram } from './failed-program.ts'
 import type { ServiceData } from './other-user.ts'
 
 /**
@@ -16,6 +17,8 @@ export interface ScriptResult {
   readonly exit: number
   readonly stdout: string
   readonly stderr: string
+  /** If the script failed: the last program that did, where that is known. */
+  readonly failedProgram?: FailedProgram
 }
 
 export interface RunOptions {

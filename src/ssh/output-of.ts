@@ -9,7 +9,7 @@ export async function outputOf(
   script: string,
   options: RunOptions,
 ): Promise<string> {
-  const { exit, stdout, stderr } = await host.run(script, { ...options, purpose: doing })
+  const { exit, stdout, stderr, failedProgram } = await host.run(script, { ...options, purpose: doing })
   if (exit === 0) return stdout
-  throw new ScriptFailed(host.name, exit, stderr, doing)
+  throw new ScriptFailed(host.name, exit, stderr, doing, failedProgram)
 }

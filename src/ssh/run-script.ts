@@ -1,11 +1,13 @@
 // Runs one script over SSH: starts it, streams its output, and reports its exit.
+
 import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import type { Secret } from '../base/secret.ts'
 import type { Limits, SshConnection } from './connection.ts'
 import { endOfOutput, type NodeError, ScriptFailed, StrangeAnswer } from './errors.ts'
+import { type FailedProgram, reportingFailures, takeFailures } from './failed-program.ts'
 import { commandLine, payload, type Sudo, sudoAsksAgain, unframer } from './framing.ts'
-import type { RunAs } from './host.ts'
+import type { RunAs, ScriptResult } from './host.ts'
 import { scriptAsUser } from './other-user.ts'
 import { sudoRefusal } from './sudo.ts'
 
@@ -15,6 +17,7 @@ const stderrKept = 65_536
 const afterExit = 500
 
 export interface ScriptRequest {
+  readonly purpose: string
   readonly script: string
   readonly as: RunAs
   readonly args: readonly string[]
@@ -29,7 +32,7 @@ export interface ScriptRequest {
 export interface RunningScript {
   readonly stdout: Readable
   /** Rejects with the reason why the script's output ended early. */
-  readonly ended: Promise<{ readonly exit: number; readonly stderr: Buffer }>
+  readonly ended: Promise<Omit<ScriptResult, 'stdout'>>
   cut(error: NodeError): void
 }
 
@@ -45,11 +48,12 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
   const out = unframer(token, true)
   const err = unframer(token, false)
   let noise = Buffer.alloc(0)
-  let stderr = Buffer.alloc(0)
+  let stderr: Buffer = Buffer.alloc(0)
+  let lastFailed: FailedProgram | undefined
   let over = false
   let idle: NodeJS.Timeout | undefined
   const ready = Promise.withResolvers<void>()
-  const ended = Promise.withResolvers<{ exit: number; stderr: Buffer }>()
+  const ended = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
   ready.promise.catch(() => {}) // awaited below; a failure after the deadline was reported already
   ended.promise.catch(() => {}) // stdout reports it too; callers may read only that
 
@@ -91,8 +95,11 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
       stdout.destroy(error)
       return
     }
-    ended.resolve({ exit, stderr })
-    if (talk.strict && exit !== 0) stdout.destroy(new ScriptFailed(line.node, exit, stderr.toString(), 'a script'))
+    const failedProgram =
+      exit !== 0 && lastFailed ? { name: lastFailed.name, exit: lastFailed.exit || exit } : undefined
+    ended.resolve({ exit, stderr: stderr.toString(), ...(failedProgram && { failedProgram }) })
+    if (talk.strict && exit !== 0)
+      stdout.destroy(new ScriptFailed(line.node, exit, stderr.toString(), talk.purpose, failedProgram))
     else stdout.push(null)
   }
   const forget = line.onDrop(finish)
@@ -101,7 +108,8 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
     const begun = out.begun
     const bytes = out.take(chunk)
     if (!begun && out.begun) {
-      const script = typeof talk.as === 'string' ? talk.script : scriptAsUser(talk.as, talk.script)
+      const reporting = reportingFailures(talk.script, token)
+      const script = typeof talk.as === 'string' ? reporting : scriptAsUser(talk.as, reporting)
       channel.write(payload(token, script, talk.args))
       channel.end(talk.stdin)
       ready.resolve()
@@ -115,7 +123,9 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
   })
   channel.stderr.on('data', (chunk: Buffer) => {
     if (!err.begun) noise = Buffer.concat([noise, chunk]).subarray(-stderrKept)
-    stderr = Buffer.concat([stderr, err.take(chunk)]).subarray(-stderrKept)
+    const { rest, last } = takeFailures(Buffer.concat([stderr, err.take(chunk)]), token)
+    stderr = rest.subarray(-stderrKept)
+    lastFailed = last ?? lastFailed
     // otherwise sudo would wait for another password
     if (!err.begun && sudoAsksAgain(noise.toString())) channel.end()
   })

@@ -110,13 +110,13 @@ const ofMaster =
   (node: NodeName): readonly Source[] => {
     const run = async (script: string, ...args: readonly string[]): Promise<string> => {
       const host = await world.hosts.host(node)
-      const { exit, stdout, stderr } = await host.run(script, {
+      const { stdout, ...ended } = await host.run(script, {
         purpose: 'collecting for support',
         as: 'root',
         args,
         within: 60_000,
       })
-      if (exit !== 0 && stdout === '') throw new Failed(failureOf({ exit, stderr }))
+      if (ended.exit !== 0 && stdout === '') throw new Failed(failureOf(ended))
       return stdout
     }
     const times = [since, until].map(time => String(Math.floor(time.getTime() / 1000)))

@@ -62,14 +62,14 @@ export async function surveyHoldings(
 
 async function said(world: World, node: NodeName, script: string, args: readonly string[] = []): Promise<string> {
   const host = await world.hosts.host(node)
-  const { exit, stdout, stderr } = await host.run(script, {
+  const { stdout, ...ended } = await host.run(script, {
     purpose: 'listing what it holds',
     as: 'root',
     args,
     within: scriptWithin,
   })
-  if (exit === 0) return stdout
-  throw refused(`Can't find out what ${node} has: ${failureOf({ exit, stderr })}.`)
+  if (ended.exit === 0) return stdout
+  throw refused(`Can't find out what ${node} has: ${failureOf(ended)}.`)
 }
 
 /** Every instance forwards questions. If none leads now, one may when it is asked. */

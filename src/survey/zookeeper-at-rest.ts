@@ -58,15 +58,15 @@ async function memberAtRest(
   host: Host,
   server: ZookeeperServer,
 ): Promise<{ readonly epoch: number; readonly lastZxid: bigint }> {
-  const { exit, stdout, stderr } = await host.run(inDataFolders(server, memberScript), {
+  const { stdout, ...ended } = await host.run(inDataFolders(server, memberScript), {
     purpose: "listing ZooKeeper's files",
     as: server,
     args: [server.root],
     within: scriptWithin,
   })
   const lines = stdout.split('\n')
-  if (exit !== 0 || !lines.includes('end'))
-    throw new Failed(`ZooKeeper's files of ${host.name} can't be read: ${failureOf({ exit, stderr })}`)
+  if (ended.exit !== 0 || !lines.includes('end'))
+    throw new Failed(`ZooKeeper's files of ${host.name} can't be read: ${failureOf(ended)}`)
   const said = (word: string) =>
     lines.flatMap(line => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []))
   const { snapshots, logs } = dataFiles([...said('snapshot'), ...said('log')])

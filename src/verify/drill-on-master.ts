@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path'
 import { DcosctlError, Failed } from '../base/errors.ts'
 import type { UnpackedFiles } from '../formats/zookeeper/unpack-files.ts'
 import { sayBytes } from '../output/bytes.ts'
-import { endOfOutput } from '../ssh/errors.ts'
+import { failureOf } from '../ssh/errors.ts'
 import type { Host, RunAs } from '../ssh/host.ts'
 import type { ServiceData } from '../ssh/other-user.ts'
 import { switchUserFunctions } from '../ssh/other-user.ts'
@@ -146,15 +146,15 @@ async function serverOfMember(
 }
 
 async function findServerOn(host: Host, home: string | undefined): Promise<FoundServer> {
-  const { exit, stdout, stderr } = await host.run(findServerScript, {
+  const { stdout, ...ended } = await host.run(findServerScript, {
     purpose: 'looking for ZooKeeper',
     as: 'root',
     args: [home ?? ''],
     within,
   })
-  if (exit === 0) return parseFound(stdout)
+  if (ended.exit === 0) return parseFound(stdout)
   throw new DcosctlError('REFUSED', {
-    what: `No scratch ZooKeeper can be started on ${host.name}: ${endOfOutput(stderr)}.`,
+    what: `No scratch ZooKeeper can be started on ${host.name}: ${failureOf(ended)}.`,
     state: 'Nothing was written there.',
     next: ['say where it is:  --zookeeper-home DIR'],
   })

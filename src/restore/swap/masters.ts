@@ -57,10 +57,15 @@ export async function runOnMaster(
   const target = await targetArgs(world, node, what, run)
   const settle = `set -- ${target.map(quote).join(' ')}\n${settleScript}`
   const args = [...target, String(token), run, settle, ...more]
-  const { exit, stdout, stderr } = await host.run(script, { purpose: 'restoring its data', as: 'root', args, within })
+  const { exit, stdout, stderr, failedProgram } = await host.run(script, {
+    purpose: 'restoring its data',
+    as: 'root',
+    args,
+    within,
+  })
   if (exit === 0) return stdout
   if (stderr.includes('this master obeys run')) throw new Fenced(node, { what: `${node}: ${endOfOutput(stderr)}` })
-  throw new ScriptFailed(node, exit, stderr, 'restoring its data')
+  throw new ScriptFailed(node, exit, stderr, 'restoring its data', failedProgram)
 }
 
 /** Tries all masters, even if one fails. @throws Error naming each failure */

@@ -2,6 +2,7 @@
 
 import { because } from '../../base/errors.ts'
 import type { Ask } from '../../checks/checker.ts'
+import { failureOf } from '../../ssh/errors.ts'
 import { askNode } from '../../survey/node.ts'
 import type { World } from '../../world/world.ts'
 import { swapTargetOn } from './places.ts'
@@ -33,13 +34,13 @@ async function troubleOn(
     const runs = (await askNode(world, node)).version
     if (runs !== version) return `runs DC/OS ${runs ?? 'of an unknown version'}`
     const host = await world.hosts.host(node)
-    const { exit, stdout, stderr } = await host.run(script, {
+    const { stdout, ...ended } = await host.run(script, {
       purpose: 'checking it for a restore',
       as: 'root',
       args: [root, unit],
       within: 15_000,
     })
-    if (exit !== 0) return stderr.trim()
+    if (ended.exit !== 0) return failureOf(ended)
     return Number(stdout) >= room ? undefined : `only ${Number(stdout)} KiB free in ${root}`
   } catch (error) {
     return because(error)

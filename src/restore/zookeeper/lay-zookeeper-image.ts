@@ -45,13 +45,14 @@ async function epochOn(world: World, node: NodeName): Promise<bigint> {
   const host = await world.hosts.host(node)
   const server = zookeeperOn(world, node)
   const args = [`${server.dataDir}/version-2`, `${server.dataLogDir}/version-2`]
-  const { exit, stdout, stderr } = await host.run(epochScript, {
+  const { exit, stdout, stderr, failedProgram } = await host.run(epochScript, {
     purpose: 'reading its epochs',
     as: server,
     args,
     within: 30_000,
   })
-  if (exit !== 0 || !/^\d+\n$/.test(stdout)) throw new ScriptFailed(node, exit, stderr || stdout, 'reading its epochs')
+  if (exit !== 0 || !/^\d+\n$/.test(stdout))
+    throw new ScriptFailed(node, exit, stderr || stdout, 'reading its epochs', failedProgram)
   const epoch = BigInt(stdout.trim())
   if (epoch < highestEpoch) return epoch
   throw new Failed(`ZooKeeper's files of ${node} are named after epoch ${epoch}, which no ensemble reaches`)
