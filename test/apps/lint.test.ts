@@ -281,12 +281,12 @@ test('a name is no link where findings are shown beside the code', () => {
   expect(JSON.stringify(sarif(findings, '1.0.0'))).not.toContain('here](')
 })
 
-describe('published definitions', () => {
+describe('whole definitions', () => {
   const folder = join(import.meta.dirname, '../fixtures/marathon')
   const rulesFor = (name: string) =>
     lint(located(readFileSync(join(folder, `${name}.json`), 'utf8')), noExceptions).findings.map(({ rule }) => rule)
 
-  test('the testing version of the app server has a finding for each piece of advice in its article, and for its unchecked download', () => {
+  test('a first draft has a finding for each piece of advice, and for its unchecked download', () => {
     const advice = {
       'more memory than the minimum': 'too-little-memory',
       'images with a tag': 'image-without-tag',
@@ -301,11 +301,11 @@ describe('published definitions', () => {
 
     // Marathon 1.11 refuses half an upgradeStrategy.
     const expected = [...Object.values(advice), 'download-can-change', 'invalid-value']
-    expect(rulesFor('app-server-testing').toSorted()).toEqual(expected.toSorted())
+    expect(rulesFor('tides-draft').toSorted()).toEqual(expected.toSorted())
   })
 
-  test('its production version has only the unchecked download, and the secret that stands outside of env', () => {
-    expect(rulesFor('app-server-production')).toEqual(['download-can-change', 'unknown-field', 'depends-on-cluster'])
+  test('its revision has only the unchecked download, and the secret that stands outside of env', () => {
+    expect(rulesFor('tides-revised')).toEqual(['depends-on-cluster', 'unknown-field', 'download-can-change'])
   })
 })
 

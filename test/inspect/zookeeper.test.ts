@@ -12,6 +12,11 @@ import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
 import { type InspectFlags, inspectZookeeper } from '../../src/inspect/zookeeper.ts'
 import { manifestBytes } from '../../src/store/manifest.ts'
+import {
+  makeFolderWithBadLengthAndStrayLog,
+  makeHeaderlessFolder,
+  undamagedTree,
+} from '../formats/zookeeper/altered-fixtures.ts'
 import { damagedNames, fixture, truth, verdicts, wholeNames } from '../formats/zookeeper/fixtures.ts'
 import { contentOf } from '../store/content-of.ts'
 
@@ -76,6 +81,12 @@ test.each(verdicts.map(verdict => [verdict.name, verdict] as const))(
   },
 )
 
+test('a snapshot with an impossible length and a stray log cost nothing: the whole tree, and exit 0', async () => {
+  const { lines, exit } = await inspected(makeFolderWithBadLengthAndStrayLog(), { json: true })
+  expect(lines.slice(1)).toEqual(truth(undamagedTree).znodes)
+  expect({ claim: firstOf(lines).claim, exit }).toEqual({ claim: 'exact', exit: 0 })
+})
+
 test('every damaged directory was looked at', () => {
   expect(damagedNames.toSorted()).toEqual(verdicts.map(({ name }) => name).sort())
 })
@@ -97,7 +108,7 @@ test('the process itself, on damage: the lines up to it, what was lost on stderr
 })
 
 test('the process itself, where nothing may be trusted: one line without znodes, exit 3', () => {
-  const { lines, stderr, status } = dcosctl(fixture('apache-upgrade'), '--json')
+  const { lines, stderr, status } = dcosctl(makeHeaderlessFolder(), '--json')
   expect(lines).toHaveLength(1)
   expect(firstOf(lines)).toMatchObject({ claim: 'none', znodes: 0, zxid: null })
   expect(stderr).toContain('before 3.0')

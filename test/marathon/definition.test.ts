@@ -6,7 +6,7 @@ import { definitionOf, differingFields, instancesOf, needsOf } from '../../src/m
 import { type Definition, definition } from '../../src/marathon/groups.ts'
 import { dcosSettings } from '../../src/marathon/rules/settings.ts'
 
-const published = (name: string): Definition =>
+const fixture = (name: string): Definition =>
   definition.parse(JSON.parse(readFileSync(new URL(`../fixtures/marathon/${name}.json`, import.meta.url), 'utf8')))
 
 const ofRole = (role: string) => ({ ...dcosSettings, role })
@@ -121,10 +121,10 @@ test('a pod has as many instances as its scaling says', () => {
 
 describe('what has to be seen to', () => {
   test('are secrets by their place, roles that Marathon has not, and volumes whose data is in no backup', () => {
-    expect(needsOf(published('app-server-production'), ofRole('*'), true)).toEqual([
-      'the secret token in the secret store',
+    expect(needsOf(fixture('tides-revised'), ofRole('*'), true)).toEqual([
+      'the secret harbour/gauge in the secret store',
     ])
-    expect(needsOf(published('webserver'), ofRole('*'), true)).toEqual(['resources of the role slave_public'])
+    expect(needsOf(fixture('ferry-timetable'), ofRole('*'), true)).toEqual(['resources of the role slave_public'])
     const resident: Definition = {
       id: '/db',
       role: 'dev',
@@ -136,7 +136,7 @@ describe('what has to be seen to', () => {
   })
 
   test('is nothing for most', () => {
-    expect(needsOf(published('webserver'), dcosSettings, true)).toEqual([])
-    expect(needsOf(published('demo-nginx'), ofRole('*'), true)).toEqual([])
+    expect(needsOf(fixture('ferry-timetable'), dcosSettings, true)).toEqual([])
+    expect(needsOf(fixture('berths'), ofRole('*'), true)).toEqual([])
   })
 })

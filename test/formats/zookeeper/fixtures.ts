@@ -14,7 +14,7 @@ const names = readdirSync(fixturesFolder)
   .map(file => file.slice(0, -'.tar.gz'.length))
 
 export const damagedNames = names.filter(name => name.startsWith('damaged-') || name === 'no-snapshot')
-export const wholeNames = names.filter(name => !damagedNames.includes(name) && name !== 'apache-upgrade')
+export const wholeNames = names.filter(name => !damagedNames.includes(name))
 
 const firstLine = z.object({
   zxid: z.string(),

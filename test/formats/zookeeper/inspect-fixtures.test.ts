@@ -4,11 +4,14 @@
 import { expect, test } from 'vitest'
 import { type InspectOptions, inspect } from '../../../src/formats/zookeeper/inspect.ts'
 import { openFiles } from '../../../src/formats/zookeeper/open-files.ts'
+import { makeFolderWithBadLengthAndStrayLog, makeHeaderlessFolder, undamagedTree } from './altered-fixtures.ts'
 import { damagedNames, fixture, truth, verdicts, wholeNames } from './fixtures.ts'
 import { printed } from './printed.ts'
 
-async function look(name: string, options?: InspectOptions) {
-  const inspection = await inspect(await openFiles(fixture(name)), options)
+const look = (name: string, options?: InspectOptions) => lookAt(fixture(name), options)
+
+async function lookAt(path: string, options?: InspectOptions) {
+  const inspection = await inspect(await openFiles(path), options)
   const [first = '', ...znodes] = await printed(inspection, 300_000)
   return { inspection, summary: JSON.parse(first), znodes }
 }
@@ -30,8 +33,16 @@ test('by the rules of 3.6 and later, a fuzzy 3.4 snapshot gives the pzxid that t
   expect(znodes).toEqual(truth('3.4.14-fuzzy-pzxid.expected-by-3.8.0.jsonl.gz').znodes)
 })
 
+test('a snapshot with an impossible length is passed over, and a stray log that is not needed does no harm', async () => {
+  const { summary, znodes } = await lookAt(makeFolderWithBadLengthAndStrayLog())
+  const wanted = truth(undamagedTree)
+  expect(summary).toMatchObject({ claim: 'exact', zxid: wanted.summary.zxid })
+  expect(summary.notes).toMatchObject([{ file: expect.stringContaining('snapshot.20000024f') }])
+  expect(znodes).toEqual(wanted.znodes)
+})
+
 test('files of the format before ZooKeeper 3.0 are refused, with what to do', async () => {
-  const { inspection, summary, znodes } = await look('apache-upgrade')
+  const { inspection, summary, znodes } = await lookAt(makeHeaderlessFolder())
   expect(inspection).toMatchObject({ claim: 'none', reason: expect.stringContaining('before 3.0') })
   expect(summary).toMatchObject({ claim: 'none', znodes: 0 })
   expect(znodes).toEqual([])
