@@ -1,6 +1,7 @@
 // Two projects. `unit` needs little but Node, `lab` needs root (test/lab/README.md).
 // A file says `@module-tag slow` if it takes more than a second, and `@module-tag soak` if only `npm run soak` runs it.
 import { defineConfig } from 'vitest/config'
+import { hangLimitMs } from './test/hang-limit.ts'
 
 export default defineConfig({
   test: {
@@ -16,8 +17,9 @@ export default defineConfig({
           include: ['test/**/*.test.ts'],
           exclude: ['test/lab/**', 'test/end-to-end/**', 'test/security/nodes.test.ts'],
           // They catch what hangs, also where the machine has much else to do.
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
+          testTimeout: 5 * hangLimitMs,
+          hookTimeout: 5 * hangLimitMs,
+          expect: { poll: { timeout: hangLimitMs } },
           maxWorkers: '100%',
         },
       },

@@ -1,8 +1,10 @@
 // What a caller sees when the line, the host or sudo misbehaves; against a fake SSH server whose faults have names.
 // @module-tag slow
+
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { Secret } from '../../src/base/secret.ts'
@@ -17,6 +19,7 @@ import {
   Unreachable,
 } from '../../src/ssh/errors.ts'
 import type { Hosts } from '../../src/ssh/host.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import { type FakeServer, type FakeServerOptions, fakeServer } from './fake-server.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
 import { type Reach, reach } from './reach.ts'
@@ -34,6 +37,7 @@ beforeEach(async () => {
 })
 
 afterEach(async () => {
+  vi.useRealTimers()
   await hosts?.close()
   await server?.close()
   hosts = undefined
@@ -49,6 +53,11 @@ async function open(
   const nodes = [{ name: 'm1', port: server.port, key: hostKey }]
   hosts = await reach({ folder: folder.path, nodes, user: 'core', identities: [userKey.file], ...how })
   return { hosts, server }
+}
+
+/** From here on, these timers run only when the test advances them. Sockets and processes stay real. */
+function stopClock(): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] })
 }
 
 /** A sudo for these tests: it asks for the password `right`, or refuses as the real one does. Not the real sudo. */
@@ -74,31 +83,35 @@ done
 test('a line that drops in mid-command rejects what was under way, and the next call dials again', async () => {
   const { hosts, server } = await open()
   const m1 = await hosts.host('m1')
-  const running = m1.run('echo begun; sleep 30', { as: 'login', within: 20_000 })
-  const stdout = await m1.stream('echo first; sleep 30', { as: 'login', idleWithin: 20_000 })
+  const running = m1.run('echo begun; sleep 30', { as: 'login', within: hangLimitMs })
+  const stdout = await m1.stream('echo first; sleep 30', { as: 'login', idleWithin: hangLimitMs })
   await new Promise(resolve => stdout.once('readable', resolve))
 
   server.drop()
 
   await expect(running).rejects.toBeInstanceOf(SshConnectionLost)
   await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLost)
-  await expect(m1.run('true', { as: 'login', within: 1_000 })).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(m1.run('true', { as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(SshConnectionLost)
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { as: 'login', within: 5_000 })).toMatchObject({ stdout: 'back\n' })
+  expect(await again.run('echo back', { as: 'login', within: hangLimitMs })).toMatchObject({ stdout: 'back\n' })
   expect(server.logins).toBe(2)
 })
 
 test('a line that nobody uses is closed, and the next call dials again', async () => {
   const sockets = () => process.getActiveResourcesInfo().filter(kind => kind === 'TCPSocketWrap').length
+  stopClock()
   const { hosts, server } = await open({ idleAfter: 100 })
   const before = sockets()
   const m1 = await hosts.host('m1')
-  await m1.run('true', { as: 'login', within: 5_000 })
+  await m1.run('true', { as: 'login', within: hangLimitMs })
 
-  await vi.waitFor(() => expect(sockets()).toBe(before), { timeout: 5_000 })
-  await expect(m1.run('true', { as: 'login', within: 1_000 })).rejects.toBeInstanceOf(SshConnectionLost)
+  await vi.advanceTimersByTimeAsync(200)
+  vi.useRealTimers()
+
+  await expect.poll(sockets).toBe(before)
+  await expect(m1.run('true', { as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(SshConnectionLost)
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { as: 'login', within: 5_000 })).toMatchObject({ stdout: 'back\n' })
+  expect(await again.run('echo back', { as: 'login', within: hangLimitMs })).toMatchObject({ stdout: 'back\n' })
   expect(server.logins).toBe(2)
 })
 
@@ -109,16 +122,24 @@ test('keys and known_hosts are read once, however often nodes are dialled', asyn
 
   server.drop()
 
-  await expect(m1.run('sleep 30', { as: 'login', within: 5_000 })).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(m1.run('sleep 30', { as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(SshConnectionLost)
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { as: 'login', within: 5_000 })).toMatchObject({ stdout: 'back\n' })
+  expect(await again.run('echo back', { as: 'login', within: hangLimitMs })).toMatchObject({ stdout: 'back\n' })
 })
 
 test('a line with a command under way is not idle, however long it says nothing', async () => {
+  stopClock()
   const { hosts, server } = await open({ idleAfter: 40 })
   const m1 = await hosts.host('m1')
+  const gate = join(folder.path, 'gate')
+  const script = `until [ -e ${gate} ]; do sleep 0.05; done; echo done`
+  const stdout = await m1.stream(script, { as: 'login', idleWithin: hangLimitMs })
 
-  expect(await m1.run('sleep 0.5; echo done', { as: 'login', within: 5_000 })).toMatchObject({ stdout: 'done\n' })
+  await vi.advanceTimersByTimeAsync(500)
+  vi.useRealTimers()
+  await writeFile(gate, '')
+
+  expect((await stdout.toArray()).join('')).toBe('done\n')
   expect(server.logins).toBe(1)
 })
 
@@ -131,19 +152,19 @@ test('closing lets go of a frozen host at once: a socket that waited for its ans
 
   await hosts.close()
 
-  await vi.waitFor(() => expect(sockets()).toBeLessThan(onBothSides))
+  await expect.poll(sockets).toBeLessThan(onBothSides)
 })
 
 test('a frozen host is an error after the keepalive ran out, not a wait without end', async () => {
+  stopClock()
   const { hosts, server } = await open({ pulse: { keepaliveEvery: 100, keepaliveMisses: 2 } })
   const m1 = await hosts.host('m1')
-  const running = m1.run('sleep 30', { as: 'login', within: 20_000 })
-  running.catch(() => {})
-  await vi.waitFor(() => expect(server.commands).toHaveLength(1))
+  const stdout = await m1.stream('sleep 30', { as: 'login', idleWithin: hangLimitMs })
 
   server.freeze()
+  await vi.advanceTimersByTimeAsync(2 * hangLimitMs)
 
-  await expect(running).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLost)
 })
 
 test('a port that accepts and never speaks is unreachable after the connect deadline', async () => {
@@ -170,20 +191,27 @@ test('a script that takes too long, prints too much or is called off ends with a
   const signal = AbortSignal.timeout(200)
 
   await expect(m1.run('sleep 30', { as: 'login', within: 300 })).rejects.toBeInstanceOf(TimeLimitPassed)
-  await expect(m1.run('yes', { as: 'login', within: 30_000, maxBytes: 10_000 })).rejects.toBeInstanceOf(TooMuchOutput)
-  await expect(m1.run('sleep 30', { as: 'login', within: 30_000, signal })).rejects.toBeInstanceOf(Aborted)
+  await expect(m1.run('yes', { as: 'login', within: hangLimitMs, maxBytes: 10_000 })).rejects.toBeInstanceOf(
+    TooMuchOutput,
+  )
+  await expect(m1.run('sleep 30', { as: 'login', within: hangLimitMs, signal })).rejects.toBeInstanceOf(Aborted)
+  stopClock()
   const stdout = await m1.stream('echo once; sleep 30', { as: 'login', idleWithin: 2_000 })
+  await new Promise(resolve => stdout.once('readable', resolve))
+  await vi.advanceTimersByTimeAsync(2_000)
+  vi.useRealTimers()
   await expect(stdout.toArray()).rejects.toBeInstanceOf(TimeLimitPassed)
-  expect(await m1.run('echo still fine', { as: 'login', within: 30_000 })).toMatchObject({ exit: 0 })
+  expect(await m1.run('echo still fine', { as: 'login', within: hangLimitMs })).toMatchObject({ exit: 0 })
 })
 
 test('a reader who rests is not taken for a silent script', async () => {
   const { hosts } = await open()
   const m1 = await hosts.host('m1')
+  stopClock()
   const stdout = await m1.stream('head -c 20000000 /dev/zero', { as: 'login', idleWithin: 2_000 })
-  await new Promise(resolve => stdout.once('readable', resolve))
-  const restsLongerThan = new Promise(resolve => setTimeout(resolve, 2_500)) // the time that passes is what is tested
-  await restsLongerThan
+  while (stdout.readableLength < stdout.readableHighWaterMark) await nextTurn()
+
+  await vi.advanceTimersByTimeAsync(2_500)
 
   let size = 0
   for await (const chunk of stdout) size += chunk.length
@@ -249,7 +277,11 @@ test('a sudo that requires a password gets it on stdin, and it is seen nowhere',
   )
   const m1 = await hosts.host('m1')
 
-  const ran = await m1.run('cat; ps -eo args', { as: 'root', stdin: Buffer.from('for the script\n'), within: 5_000 })
+  const ran = await m1.run('cat; ps -eo args', {
+    as: 'root',
+    stdin: Buffer.from('for the script\n'),
+    within: hangLimitMs,
+  })
 
   expect(ran.stdout).toMatch(/^for the script\n/)
   expect(ran.stdout + ran.stderr + server.commands.join()).not.toContain('right\n')
@@ -260,7 +292,7 @@ test('a password that sudo did not ask for does not reach the script', async () 
   const { hosts } = await open({ sudoPassword: new Secret('right') }, { env: await simulatedSudo(':') })
   const m1 = await hosts.host('m1')
 
-  const ran = await m1.run('cat', { as: 'root', stdin: Buffer.from('only this'), within: 5_000 })
+  const ran = await m1.run('cat', { as: 'root', stdin: Buffer.from('only this'), within: hangLimitMs })
 
   expect(ran).toEqual({ exit: 0, stdout: 'only this', stderr: '' })
 })
@@ -269,7 +301,7 @@ test('a wrong password for sudo is an error that does not repeat it', async () =
   const { hosts } = await open({ sudoPassword: new Secret('wr0ng') }, { env: await simulatedSudo(asksForPassword) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { as: 'root', within: 5_000 }).catch(error => error)
+  const refusal = await m1.run('true', { as: 'root', within: hangLimitMs }).catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefused)
   expect(refusal.message).toContain('does not take the password')
@@ -284,7 +316,7 @@ test.each([
   const { hosts } = await open({}, { env: await simulatedSudo(`echo '${said}' >&2; exit 1`) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { as: 'root', within: 5_000 }).catch(error => error)
+  const refusal = await m1.run('true', { as: 'root', within: hangLimitMs }).catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefused)
   expect(refusal.message).toMatch(expected)

@@ -1,5 +1,6 @@
 // Steps on a node over the real sshd, with a simulated systemd: begun once, followed to the end, refused to a driver of the past.
 // @module-tag slow
+
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
@@ -8,6 +9,7 @@ import type { Host, Hosts } from '../../src/ssh/host.ts'
 import { followStep, lookAtStep, otherRunningStep, startStep } from '../../src/ssh/node-step.ts'
 import { quote } from '../../src/ssh/quote.ts'
 import { stepPaths } from '../../src/ssh/step-name.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import { unless } from '../needs.ts'
 import { makeKey, temporaryFolder } from './keys.ts'
 import { reach } from './reach.ts'
@@ -48,7 +50,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   const name = () => ({ run: `r${round}`, part: 'masters/m1/upgrade', base })
   const order = (script: string, token = 5) => ({ ...name(), script, token })
   const follow = async (said: string[] = []) =>
-    followStep(() => hosts.host('m1'), name(), { say: line => said.push(line), giveUpAfter: 5_000 })
+    followStep(() => hosts.host('m1'), name(), { say: line => said.push(line), giveUpAfter: hangLimitMs })
   const runsOf = async () =>
     (await readFile(systemd.runs, 'utf8')).split('\n').filter(unit => unit === `${stepPaths(name()).unit}.service`)
       .length
@@ -76,7 +78,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   test('is not begun again after it ended, not even when its unit is forgotten', async () => {
     await startStep(m1, order('echo once'))
     await follow()
-    await m1.run(`systemctl stop ${stepPaths(name()).unit}.service`, { as: 'root', within: 5_000 })
+    await m1.run(`systemctl stop ${stepPaths(name()).unit}.service`, { as: 'root', within: hangLimitMs })
 
     expect(await startStep(m1, order('echo twice'))).toMatchObject({
       start: 'found',
@@ -135,7 +137,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
     }
     const end = await followStep(() => hosts.host('m1'), name(), {
       say: line => void open(line),
-      giveUpAfter: 5_000,
+      giveUpAfter: hangLimitMs,
     })
 
     expect(end).toMatchObject({ state: 'ended', exit: 0 })

@@ -1,5 +1,6 @@
 // Hosts against the real OpenSSH sshd: what scripts print arrives exactly, whatever the login says in between.
 // @module-tag slow
+
 import { execFile, spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { access, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
@@ -10,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { HostKeyUnknown, NotSupported, PortClosed, SshConnectionLost } from '../../src/ssh/errors.ts'
 import type { Host, Hosts } from '../../src/ssh/host.ts'
 import { quote } from '../../src/ssh/quote.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import { unless } from '../needs.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
 import { reach } from './reach.ts'
@@ -77,7 +79,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
       as: 'root',
       args: ["it's $HOME", 'two\nlines'],
       stdin: Buffer.from('from stdin'),
-      within: 5_000,
+      within: hangLimitMs,
     })
 
     expect(ran).toEqual({ exit: 3, stdout: "it's $HOME|two\nlines\nfrom stdin", stderr: 'complaint\n' })
@@ -88,7 +90,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
       as: 'login',
       args: ['hidden-in-args'],
       stdin: Buffer.from('hidden-in-stdin'),
-      within: 5_000,
+      within: hangLimitMs,
     })
 
     expect(stdout).toContain('sshd')
@@ -104,7 +106,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const file = join(folder.path, 'bytes')
     await writeFile(file, bytes)
 
-    const stdout = await m1.stream(`cat ${quote(file)}`, { as: 'root', idleWithin: 5_000 })
+    const stdout = await m1.stream(`cat ${quote(file)}`, { as: 'root', idleWithin: hangLimitMs })
     const hash = createHash('sha256')
     for await (const chunk of stdout) hash.update(chunk)
 
@@ -112,13 +114,16 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   })
 
   test('a stream whose script fails ends in an error, never as if it were whole', async () => {
-    const stdout = await m1.stream('echo half; echo no space >&2; exit 4', { as: 'root', idleWithin: 5_000 })
+    const stdout = await m1.stream('echo half; echo no space >&2; exit 4', { as: 'root', idleWithin: hangLimitMs })
 
     await expect(stdout.toArray()).rejects.toMatchObject({ name: 'ScriptFailed', exit: 4, stderr: 'no space\n' })
   })
 
   test('a script that leaves a child behind ends when the script does', async () => {
-    const ran = await m1.run('sleep 20 & echo done', { as: 'root', within: 5_000 })
+    const ran = await m1.run(`while [ -d ${quote(folder.path)} ]; do sleep 1; done & echo done`, {
+      as: 'root',
+      within: hangLimitMs,
+    })
 
     expect(ran).toMatchObject({ exit: 0, stdout: 'done\n' })
   })
@@ -154,12 +159,12 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const host = await cut.host('m1')
     const putting = host.put(join(there, 'file'), Buffer.alloc(150_000_000), { as: 'root', mode: 0o600 })
     putting.catch(() => {})
-    await vi.waitFor(async () => expect(await readdir(there)).toHaveLength(2), { timeout: 5_000, interval: 2 })
+    await vi.waitFor(async () => expect(await readdir(there)).toHaveLength(2), { timeout: hangLimitMs, interval: 2 })
 
     await cut.close()
 
     await expect(putting).rejects.toBeInstanceOf(SshConnectionLost)
-    await vi.waitFor(async () => expect(await readdir(there)).toEqual(['file']), 10_000)
+    await vi.waitFor(async () => expect(await readdir(there)).toEqual(['file']), hangLimitMs)
     expect(await readFile(join(there, 'file'), 'utf8')).toBe('old')
     await own.remove()
   })
@@ -167,25 +172,32 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('HTTP goes through the connection, and a redirect is an answer', async () => {
     const headers = { authorization: 'token=abc' }
 
-    const answer = await m1.http({ port: webPort, method: 'POST', path: '/x', headers, body: 'hello', within: 5_000 })
+    const answer = await m1.http({
+      port: webPort,
+      method: 'POST',
+      path: '/x',
+      headers,
+      body: 'hello',
+      within: hangLimitMs,
+    })
     expect(answer).toMatchObject({
       status: 200,
       headers: { 'x-seen': 'POST token=abc' },
       body: Buffer.from('got hello'),
     })
 
-    const redirect = await m1.http({ port: webPort, path: '/redirect', within: 5_000 })
+    const redirect = await m1.http({ port: webPort, path: '/redirect', within: hangLimitMs })
     expect(redirect).toMatchObject({ status: 307, headers: { location: 'http://elsewhere/' } })
   })
 
   test('a port where nobody listens is told apart from a refusal', async () => {
-    await expect(m1.connect(1, { within: 5_000 })).rejects.toBeInstanceOf(PortClosed)
+    await expect(m1.connect(1, { within: hangLimitMs })).rejects.toBeInstanceOf(PortClosed)
   })
 
   test('a node behind a jump host is reached through it', async () => {
     const m3 = await hosts.host('m3')
 
-    expect((await m3.run('echo "$SSH_CONNECTION"', { as: 'login', within: 5_000 })).stdout).toMatch(
+    expect((await m3.run('echo "$SSH_CONNECTION"', { as: 'login', within: hangLimitMs })).stdout).toMatch(
       new RegExp(` ${closed.port}\\n$`),
     )
   })
@@ -193,7 +205,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('a chain of jump hosts carries a stream exactly', async () => {
     const stdout = await (await hosts.host('m4')).stream('head -c 5000000 /dev/zero', {
       as: 'root',
-      idleWithin: 5_000,
+      idleWithin: hangLimitMs,
     })
 
     expect(Buffer.concat(await stdout.toArray())).toEqual(Buffer.alloc(5_000_000))
@@ -228,14 +240,14 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     await writeFile(`${locked.file}.pub`, userKey.public) // as if `locked` were the encrypted form of the key that the agent holds
     const socket = join(own.path, 'agent')
     const agent = spawn('/usr/bin/ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' })
-    await vi.waitFor(() => access(socket), 5_000)
+    await vi.waitFor(() => access(socket), hangLimitMs)
     await promisify(execFile)('/usr/bin/ssh-add', ['-q', userKey.file], { env: { SSH_AUTH_SOCK: socket } })
     const nodes = [{ name: 'm1', port: plain.port, key: hostKey }]
     const config = 'IdentitiesOnly yes\n'
     const common = { folder: own.path, nodes, user: plain.user, agent: socket, config }
 
     const held = await reach({ ...common, identities: [locked.file] })
-    expect((await (await held.host('m1')).run('echo in', { as: 'login', within: 5_000 })).stdout).toBe('in\n')
+    expect((await (await held.host('m1')).run('echo in', { as: 'login', within: hangLimitMs })).stdout).toBe('in\n')
     const stranger = await makeKey(own.path, 'stranger')
     const kept = await reach({ ...common, identities: [stranger.file] })
     await expect(kept.host('m1')).rejects.toThrow('the agent held none of the configured keys')
@@ -258,7 +270,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     })
 
     const a = await configured.host('a')
-    expect((await a.run('echo here', { as: 'login', within: 5_000 })).stdout).toBe('here\n')
+    expect((await a.run('echo here', { as: 'login', within: hangLimitMs })).stdout).toBe('here\n')
     await expect(configured.host('b')).rejects.toBeInstanceOf(NotSupported)
     await expect(configured.host('b')).rejects.toThrow(/proxycommand/i)
     await configured.close()

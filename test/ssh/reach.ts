@@ -1,4 +1,5 @@
-// Opens Hosts to servers of these tests, with known_hosts written for them and quick deadlines.
+// Opens Hosts to servers of these tests, with known_hosts written for them.
+
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Secret } from '../../src/base/secret.ts'
@@ -7,9 +8,10 @@ import type { Host, Hosts } from '../../src/ssh/host.ts'
 import { openHosts } from '../../src/ssh/hosts.ts'
 import { knownHostsName } from '../../src/ssh/known-hosts.ts'
 import type { NodeToReach } from '../../src/ssh/route.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import type { KeyPair } from './keys.ts'
 
-const quickPulse: Keepalive = { connectWithin: 5_000, keepaliveEvery: 5_000, keepaliveMisses: 2 }
+const patientPulse: Keepalive = { connectWithin: hangLimitMs, keepaliveEvery: hangLimitMs, keepaliveMisses: 2 }
 
 export interface Reach {
   readonly folder: string
@@ -38,7 +40,7 @@ export async function reach(how: Reach): Promise<Hosts> {
   return openHosts({
     nodes: how.nodes.map(({ key: _key, ...node }) => ({ host: '127.0.0.1', address: '127.0.0.1', ...node })),
     ssh: { user: how.user, identities: how.identities, knownHosts: [knownHosts], config, agent: how.agent },
-    pulse: { ...quickPulse, ...how.pulse },
+    pulse: { ...patientPulse, ...how.pulse },
     ...(how.idleAfter === undefined ? {} : { idleAfter: how.idleAfter }),
     ...(sudoPassword ? { sudoPassword: async () => sudoPassword } : {}),
     afterLogin: how.afterLogin ?? (async () => {}),

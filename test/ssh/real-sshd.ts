@@ -1,10 +1,12 @@
 // The real OpenSSH sshd as a process of its own on 127.0.0.1, with its own configuration, keys and home.
+
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
+import { hangLimitMs } from '../hang-limit.ts'
 import { notInstalled } from '../needs.ts'
 import { rootOf, unpackedPrograms } from '../unpacked.ts'
 import type { KeyPair } from './keys.ts'
@@ -78,7 +80,7 @@ export async function realSshd(
     sshd.kill('SIGTERM')
     await gone
   }
-  const deadline = performance.now() + 30_000
+  const deadline = performance.now() + hangLimitMs
   while (!(await listens(port))) {
     if (sshd.exitCode !== null || performance.now() > deadline) {
       await stop()

@@ -1,5 +1,6 @@
 // Where sshd forwards no connections, bash on the node makes them: the same bytes, and nothing is left behind.
 // @module-tag slow
+
 import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -12,12 +13,13 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { ForwardingRefused, PortClosed } from '../../src/ssh/errors.ts'
 import type { Hosts } from '../../src/ssh/host.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import { unless } from '../needs.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
 import { reach } from './reach.ts'
 import { type RealSshd, realSshd, whyNoSshd } from './real-sshd.ts'
 
-const within = 10_000
+const within = hangLimitMs
 const large = randomBytes(20_000_000)
 
 describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
@@ -92,7 +94,7 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
     const { host } = await node('one-session', ['MaxSessions 1'])
 
     const lines = await Promise.all([1, 2, 3].map(() => host.connect(portOf(echo), { within })))
-    const ran = await host.run('echo here', { as: 'login', within: 5_000 })
+    const ran = await host.run('echo here', { as: 'login', within })
 
     expect(ran.stdout).toBe('here\n')
     for (const line of lines) {
@@ -123,22 +125,20 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
   test.each([
     ['the caller leaves', (line: Duplex) => line.destroy()],
     ['the connection is cut', (_: Duplex, hosts: Hosts) => hosts.close()],
-    ['the server ends it', () => {}],
+    ['the server ends it', (_: Duplex, _hosts: Hosts, served: Duplex) => served.end()],
   ])('nothing is left on the node when %s', async (how, end) => {
     const { host, hosts } = await node(`left-${how.replaceAll(' ', '-')}`, [])
-    const leaves = how === 'the server ends it'
-    const service = createServer(socket =>
-      socket.on('error', () => {}).setTimeout(leaves ? 500 : 0, () => socket.end()),
-    )
+    const served = Promise.withResolvers<Duplex>()
+    const service = createServer(socket => served.resolve(socket.on('error', () => {})))
     await once(service.listen(0, '127.0.0.1'), 'listening')
     const port = portOf(service)
     const line = await host.connect(port, { within })
     line.on('error', () => {}).resume()
     expect(await relaysTo(port)).not.toBe('')
 
-    await end(line, hosts)
+    await end(line, hosts, await served.promise)
 
-    await vi.waitFor(async () => expect(await relaysTo(port)).toBe(''), { timeout: 5_000 })
+    await vi.waitFor(async () => expect(await relaysTo(port)).toBe(''), { timeout: hangLimitMs })
     service.close()
   })
 })
