@@ -6,15 +6,16 @@ import { checkJson, statusJson } from '../../src/health/json.ts'
 import { museum, releases } from '../released/museum.ts'
 import { lost } from '../released/shapes.ts'
 
-/** What b3218cff printed is what the code still works with. */
+/** What b3218cff and later releases printed is what the code still works with. */
 const answer = (release: string, name: string) =>
   JSON.parse(readFileSync(join(museum, release, 'json-paused', `${name}.json`), 'utf8'))
 
 test.each(releases)('nothing that %s printed about a paused upgrade is gone', release => {
-  const { cluster, healthy, checks } = answer('b3218cff', 'check')
+  const input = ['1bc8f62', 'f30737d7'].includes(release) ? 'b3218cff' : release
+  const { cluster, healthy, checks } = answer(input, 'check')
 
   expect(lost(answer(release, 'check'), checkJson(cluster, healthy, checks))).toEqual([])
-  expect(lost(answer(release, 'status'), statusJson(answer('b3218cff', 'status')))).toEqual(
+  expect(lost(answer(release, 'status'), statusJson(answer(input, 'status')))).toEqual(
     // A number in 0.2.0, a list with the reasons since 0.3.0.
     release === 'f30737d7' ? ['.backup.value.passedOver was number, is array'] : [],
   )

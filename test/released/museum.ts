@@ -1,17 +1,31 @@
 // Opens what released versions stored (museum/README.md).
 import { execFile, execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { zstdDecompressSync } from 'node:zlib'
 import { parseDocument } from 'yaml'
 import { scratch } from '../scratch.ts'
+import { type Site, sites } from './sites.ts'
 
 export const museum = join(import.meta.dirname, 'museum')
 export const root = resolve(import.meta.dirname, '../..')
 export const releases = readdirSync(museum, { withFileTypes: true })
   .filter(entry => entry.isDirectory())
   .map(({ name }) => name)
+
+const archiveOf = (release: string, site: Site): string => join(museum, release, `${site}.tar.zst`)
+
+/** Every control host of every release. */
+export const releasedSites = releases.flatMap(release =>
+  sites.filter(site => existsSync(archiveOf(release, site))).map(site => [release, site] as const),
+)
+
+/** Returns the folders with what was printed on that control host. */
+export function findAnswerFolders(release: string, site: Site): readonly string[] {
+  const folders = site === 'host' ? ['json', 'json-paused', 'json-copies'] : [`json-${site}`]
+  return folders.filter(folder => existsSync(join(museum, release, folder)))
+}
 
 export const json = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'))
 
@@ -31,27 +45,33 @@ export interface Recorded {
   readonly answer: unknown
 }
 
-/** What that release printed: on a healthy cluster, or beside a paused upgrade. */
-export function recordedOf(release: string, folder: 'json' | 'json-paused'): readonly Recorded[] {
+/** Returns what that release printed. museum/README.md lists the folders. */
+export function recordedOf(release: string, folder: string): readonly Recorded[] {
   const read = (name: string): string => readFileSync(join(museum, release, folder, name), 'utf8')
   return [...read('COMMANDS').matchAll(/^(\d+) dcosctl (.*) --json {2}# (.*)$/gm)].map(
     ([, exit, words = '', name = '']) => ({ name, exit: Number(exit), words, answer: printed(read(`${name}.json`)) }),
   )
 }
 
-/** The control host of that release as it was left, in a folder of its own. No master of its cluster is there. */
-export function hostOf(release: string) {
+/** The control host of that release as it was left, in a folder of its own. No node and no bucket is asked. */
+export function hostOf(release: string, site: Site = 'host') {
   const folder = scratch()
   execFileSync('tar', ['-x', '-C', folder, '--no-same-owner'], {
-    input: zstdDecompressSync(readFileSync(join(museum, release, 'host.tar.zst'))),
+    input: zstdDecompressSync(readFileSync(archiveOf(release, site))),
   })
   const home = join(folder, 'home')
   for (const name of readdirSync(home).filter(each => each.endsWith('.yaml'))) {
     const file = parseDocument(readFileSync(join(home, name), 'utf8').replaceAll('/home/ops', home))
-    const masters = file.toJS().masters.length
-    for (let at = 0; at < masters; at++) {
-      file.setIn(['masters', at, 'host'], '127.0.0.1')
-      file.setIn(['masters', at, 'port'], 1)
+    const nodes = file.has('members') ? 'members' : 'masters'
+    const places: unknown[][] = file.toJS()[nodes].map((_: unknown, at: number) => [nodes, at])
+    for (const place of file.has('bootstrap') ? [...places, ['bootstrap']] : places) {
+      file.setIn([...place, 'host'], '127.0.0.1')
+      file.setIn([...place, 'port'], 1)
+    }
+    // The objects of each bucket were downloaded to a folder that is named like the end of their prefix.
+    for (const store of [['store'], ['copies', 'offsite']]) {
+      const prefix = file.getIn([...store, 's3', 'prefix'])
+      if (typeof prefix === 'string') file.setIn(store, { directory: join(home, 's3', basename(prefix)) })
     }
     writeFileSync(join(home, name), String(file))
   }

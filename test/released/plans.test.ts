@@ -1,11 +1,12 @@
 // Plans are approved days before the night in which they run: what a release saved still runs, and does what was approved.
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { planDifferences } from '../../src/plan/compare.ts'
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
 import { optionsOf } from '../../src/plan/made-from.ts'
-import { hostOf, json, releases } from './museum.ts'
+import { hostOf, json, releasedSites } from './museum.ts'
+import type { Site } from './sites.ts'
 
 /** What is settled anew when the plan runs: the master that an object is read from, and words about what is missing. */
 const settledAnew = /\.objects\.\d+\.(from|orElse)|\.absent\.|\.removesUpTo$/
@@ -29,33 +30,50 @@ function changed<T>(of: T, [key = '', ...path]: readonly string[]): T {
   return holder as T
 }
 
-const plansOf = (release: string): readonly (readonly [string, DcosPlan])[] => {
-  const folder = join(hostOf(release).home, 'plans')
+const plansOf = (release: string, site: Site): readonly (readonly [string, DcosPlan])[] => {
+  const folder = join(hostOf(release, site).home, 'plans')
   return readdirSync(folder).map(name => [name, parsePlan(json(join(folder, name)))])
 }
 
-describe.each(releases)('a saved plan of %s', release => {
-  test('can be made again', () => {
-    const commands = plansOf(release).map(([name, plan]) => [name, optionsOf(plan)[0]?.command])
+/** Each has the name of its command at the start. */
+const savedPlans: Readonly<Record<Site, readonly string[]>> = {
+  host: [
+    'upgrade.json',
+    ...['marathon', 'metronome', 'path', 'replicated-log', 'zookeeper'].map(what => `restore-${what}.json`),
+  ],
+  maintenance: ['upgrade-with-bundle.json'],
+  ensemble: ['restore-path.json', 'restore-zookeeper.json'],
+}
 
-    expect(Object.fromEntries(commands)).toEqual({
-      'upgrade.json': 'upgrade',
-      ...Object.fromEntries(
-        ['marathon', 'metronome', 'path', 'replicated-log', 'zookeeper'].map(what => [
-          `restore-${what}.json`,
-          'restore',
-        ]),
-      ),
-    })
+describe.each(releasedSites)('a saved plan of %s, %s', (release, site) => {
+  test('can be made again', () => {
+    const plans = plansOf(release, site)
+
+    expect(plans.map(([name]) => name)).toEqual(expect.arrayContaining([...savedPlans[site]]))
+    for (const [name, plan] of plans) expect(optionsOf(plan)[0]?.command, name).toBe(/^[a-z]+/.exec(name)?.[0])
   })
 
   test('is refused if any value of any action is another', () => {
-    for (const [name, plan] of plansOf(release)) {
+    for (const [name, plan] of plansOf(release, site)) {
       const values = actionValues(plan)
       const unseen = values.filter(path => planDifferences(changed(plan, path), plan).length === 0)
 
       expect(values.length, name).toBeGreaterThan(5)
       expect(unseen, name).toEqual([])
     }
+  })
+})
+
+// These commands save no plan. A run that is resumed takes it from its journal.
+describe.each(releasedSites.filter(([, site]) => site === 'maintenance'))('the journals of %s', (release, site) => {
+  test('give the plans of `upgrade prepare` and `node reinstall` as they were written', () => {
+    const runs = join(hostOf(release, site).home, '.local/state/dcosctl/lab/runs')
+    const written = readdirSync(runs).map(run => {
+      const [started = ''] = readFileSync(join(runs, run, 'journal.jsonl'), 'utf8').split('\n')
+      return JSON.parse(started).event.plan
+    })
+
+    expect(written.map(({ runbook }) => runbook)).toEqual(expect.arrayContaining(['prepare-upgrade', 'reinstall-node']))
+    for (const plan of written) expect(parsePlan(plan)).toMatchObject(plan)
   })
 })

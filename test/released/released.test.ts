@@ -1,17 +1,23 @@
 // @module-tag slow
 // What released versions stored opens, and what they were told to do still works. Nothing here is ever regenerated.
-import { readdirSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Config } from '@oclif/core'
 import { describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { clusterFilePlaces, loadClusterFile } from '../../src/config/load.ts'
 import { decodeJournal } from '../../src/engine/journal.ts'
 import { exceptions, isException } from './exceptions.ts'
-import { hostOf, json, museum, recordedOf, releases, root } from './museum.ts'
+import { findAnswerFolders, hostOf, json, museum, recordedOf, releasedSites, releases, root } from './museum.ts'
 import { lost, otherValues } from './shapes.ts'
 
 /** The number of each release in the museum, as the changelog has it. */
-const versions: Readonly<Record<string, string>> = { '1bc8f62': '0.1.0', f30737d7: '0.2.0', b3218cff: '0.3.0' }
+const versions: Readonly<Record<string, string>> = {
+  '1bc8f62': '0.1.0',
+  f30737d7: '0.2.0',
+  b3218cff: '0.3.0',
+  '335216ac': '0.4.0',
+}
 
 const foldersIn = (path: string): readonly string[] => readdirSync(path).filter(name => /^\d{4}-/.test(name))
 
@@ -57,37 +63,34 @@ describe.each(releases)('%s', release => {
     }
     expect(gone).toEqual([])
   })
+})
 
-  test('its backups open whole', async () => {
-    const { home, dcosctl } = hostOf(release)
-    for (const [config, store] of [
-      ['dcosctl.yaml', 'backups'],
-      ['age.yaml', 'backups-age'],
-    ] as const) {
-      const { answer: list } = await dcosctl('backup', 'list', '--config', config)
-      expect(list.damaged).toEqual([])
-      expect(list.whole.map(({ backup }: { backup: string }) => backup).toSorted()).toEqual(
-        foldersIn(join(home, store, 'lab')),
-      )
-      const identity = ['--identity', 'keys/THROW-AWAY-age.key']
-      const { answer } = await dcosctl(
-        'backup',
-        'verify',
-        '--all',
-        '--open',
-        '--no-record',
-        '--config',
-        config,
-        ...identity,
-      )
-      for (const { backup, findings, reached } of answer.backups)
-        expect({ backup, findings, reached }).toEqual({ backup, findings: [], reached: 'opened' })
+describe.each(releasedSites)('%s, %s', (release, site) => {
+  test('its backups open whole, in every store', async () => {
+    const { home, dcosctl } = hostOf(release, site)
+    for (const config of readdirSync(home).filter(name => name.endsWith('.yaml'))) {
+      const { store, copies } = parse(readFileSync(join(home, config), 'utf8'))
+      for (const [name, { directory }] of Object.entries<{ directory: string }>({ main: store, ...copies })) {
+        const from = ['--config', config, '--store', name]
+        const stored = foldersIn(join(directory, 'lab'))
+        const { answer: list } = await dcosctl('backup', 'list', ...from)
+        expect(list.damaged).toEqual([])
+        expect(list.whole.map(({ backup }: { backup: string }) => backup).toSorted()).toEqual(stored)
+
+        const key = 'keys/THROW-AWAY-age.key'
+        const identity = existsSync(join(home, key)) ? ['--identity', key] : []
+        const { answer } = await dcosctl('backup', 'verify', '--all', '--open', '--no-record', ...from, ...identity)
+        expect(stored).not.toEqual([])
+        expect(answer.backups).toHaveLength(stored.length)
+        for (const { backup, findings, reached } of answer.backups)
+          expect({ backup, findings, reached }).toEqual({ backup, findings: [], reached: 'opened' })
+      }
     }
   })
 
   /** As its operator has it: what had no signature was signed. */
   async function signedHost() {
-    const host = hostOf(release)
+    const host = hostOf(release, site)
     if (isException(release, 'unsigned backups')) {
       expect((await host.dcosctl('backup', 'verify', '--all', '--no-record')).exit).toBe(3)
       const signed = await host.dcosctl('backup', 'sign', '--all', '--reason', 'taken with 0.1', '--confirm', 'lab')
@@ -102,10 +105,10 @@ describe.each(releases)('%s', release => {
   })
 
   test('its cluster files are read', async () => {
-    const { home } = hostOf(release)
+    const { home } = hostOf(release, site)
     const names = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith('.yaml'))
 
-    expect(names.length).toBeGreaterThan(3)
+    expect(names.length).toBeGreaterThan(site === 'host' ? 3 : 0)
     for (const name of names) {
       const { file } = await loadClusterFile(clusterFilePlaces(join(home, name), {}, home))
       expect(file.masters, name).not.toEqual([])
@@ -113,7 +116,7 @@ describe.each(releases)('%s', release => {
   })
 
   test('its runs are shown as they were left', async () => {
-    const { home, dcosctl } = hostOf(release)
+    const { home, dcosctl } = hostOf(release, site)
     const runs = join(home, '.local/state/dcosctl/lab/runs')
     for (const run of foldersIn(runs)) {
       decodeJournal(readFileSync(join(runs, run, 'journal.jsonl')), run)
@@ -121,11 +124,26 @@ describe.each(releases)('%s', release => {
     }
   })
 
+  test('its runs are shown as they were when their process was killed', async () => {
+    const { home, dcosctl } = hostOf(release, site)
+    const killed = readdirSync(home).filter(name => name.startsWith('state-of-killed-'))
+
+    expect(killed).not.toEqual([])
+    for (const folder of killed) {
+      const [run = ''] = foldersIn(join(home, folder))
+      cpSync(join(home, folder), join(home, '.local/state/dcosctl/lab/runs'), { recursive: true })
+      expect(await dcosctl('run', 'show', run)).toMatchObject({ exit: 0, answer: { run } })
+    }
+  })
+
   /** Those that need no cluster; test/end-to-end asks all of them in the lab. */
   const offline = /^(backup-(list|show|verify|diff|diff-stat)|run-(list|show|log)|inspect-.*|error-(usage|no-backup))$/
-  for (const { name, exit, words, answer } of recordedOf(release, 'json').filter(each => offline.test(each.name)))
-    test(`\`${name} --json\` prints what it did, and exits with ${exit}`, async () => {
-      const { dcosctl } = await (name === 'backup-verify' ? signedHost() : hostOf(release))
+  const recorded = findAnswerFolders(release, site)
+    .filter(folder => folder !== 'json-paused')
+    .flatMap(folder => recordedOf(release, folder))
+  for (const { name, exit, words, answer } of recorded.filter(each => offline.test(each.name)))
+    test(`\`${words} --json\` prints what it did, and exits with ${exit}`, async () => {
+      const { dcosctl } = await (name === 'backup-verify' ? signedHost() : hostOf(release, site))
       const now = await dcosctl(...words.split(' '))
       const fields = [...lost(answer, now.answer), ...otherValues(answer, now.answer)]
       expect({ exit: now.exit, fields }).toEqual({ exit, fields: [] })

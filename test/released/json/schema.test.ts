@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { codeBefore, exitCodes } from '../../../src/base/errors.ts'
 import { isException } from '../exceptions.ts'
-import { type Recorded, recordedOf, releases, root } from '../museum.ts'
+import { findAnswerFolders, type Recorded, recordedOf, releasedSites, root } from '../museum.ts'
 import { missingIn, readSchema, unknownTo } from './schema.ts'
 import { schemaOfCode } from './schema-of-code.ts'
 
@@ -14,7 +14,7 @@ test('every command answers with the fields of the schema', () => {
 
   expect(missingIn(now, schema), 'Programs read these. Print them beside their new names.').toEqual([])
   expect(missingIn(schema, now), 'These are new. Add them:  npm run json-schema').toEqual([])
-}, 180_000)
+})
 
 test('another name, type or word is noticed', () => {
   const before = { check: { '.': ['object'], '.well': ['boolean'], '.count': ['number'], '.is': ['"up"'] } }
@@ -30,18 +30,18 @@ function answerName({ name, words }: Recorded): string {
   return Object.keys(schema).findLast(command => `${words} `.startsWith(`${command} `)) ?? words
 }
 
-describe.each(releases)('%s', release => {
+describe.each(releasedSites)('%s, %s', (release, site) => {
   // Znodes are printed as text, for speed. ../released.test.ts asks for them again.
-  const recorded = [...recordedOf(release, 'json'), ...recordedOf(release, 'json-paused')].filter(
-    ({ name }) => name !== 'inspect-zookeeper-path',
-  )
+  const recorded = findAnswerFolders(release, site)
+    .flatMap(folder => recordedOf(release, folder))
+    .filter(({ name }) => name !== 'inspect-zookeeper-path')
 
   test('the schema has every field and every fixed word that it printed', () => {
     const unknown = recorded.flatMap(each =>
       [each.answer ?? []].flat().flatMap(one => unknownTo(schema, answerName(each), one)),
     )
 
-    expect(recorded.length).toBeGreaterThan(25)
+    expect(recorded.length).toBeGreaterThan(site === 'host' ? 25 : 5)
     expect([...new Set(unknown)].filter(found => !isException(release, found))).toEqual([])
   })
 })
