@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util'
 import { ensembleFlags, ensembleUsage, layoutOfFlags } from './ensemble/command-line.ts'
 import { startEnsemble } from './ensemble/ensemble.ts'
 import { faultsByName } from './faults.ts'
+import { parseProfiles } from './host-profiles.ts'
 import { ensureImage } from './image.ts'
 import { attach, type Lab, labUp } from './lab.ts'
 import { defaultDirectory } from './paths.ts'
@@ -17,6 +18,7 @@ import { ensureZookeeper } from './zookeeper-of-dcos.ts'
 const usage = `A small DC/OS cluster of real hosts on this machine (Linux, Debian, root).
 
   npm run lab -- up [--masters 3] [--agents 3] [--version 2.1.1] [--no-s3] [--mesos real]
+                    [--profile el7,a1=coreos+noexec-tmp]   simulated hosts: for all nodes, and for one
   npm run lab -- up --hosts 6 [--no-s3]    plain hosts zk1, zk2, … with nothing of DC/OS
   npm run lab -- ensemble HOST… [FLAGS]    installs and starts ZooKeeper on them
   npm run lab -- shell [-- COMMAND…]       where dcosctl, ssh m1 and curl m1:8080 just work
@@ -61,6 +63,7 @@ async function run(): Promise<number> {
       version: { type: 'string' },
       'no-s3': { type: 'boolean', default: false },
       mesos: { type: 'string', default: 'simulated' },
+      profile: { type: 'string' },
       json: { type: 'boolean', default: false },
       unit: { type: 'string' },
       help: { type: 'boolean', default: false },
@@ -78,6 +81,7 @@ async function run(): Promise<number> {
         ...(values.masters && { masters: Number(values.masters) }),
         ...(values.agents && { agents: Number(values.agents) }),
         ...(values.version && { version: values.version }),
+        ...(values.profile && { profiles: parseProfiles(values.profile) }),
         mesos: wantMesos(values.mesos),
         s3: !values['no-s3'],
         dir: values.dir,

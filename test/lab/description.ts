@@ -2,7 +2,9 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
 import type { LabPaths } from './paths.ts'
-import { mesosKinds, roles } from './topology.ts'
+import { hostProfiles, mesosKinds, roles } from './topology.ts'
+
+export const profilesSchema = z.record(z.string(), z.array(z.enum(hostProfiles)).readonly())
 
 const descriptionSchema = z.object({
   clusterName: z.string(),
@@ -15,6 +17,7 @@ const descriptionSchema = z.object({
   light: z.boolean(),
   /** Simulated unless said. */
   mesos: z.enum(mesosKinds).optional(),
+  profiles: profilesSchema.optional(),
   operatorAddress: z.string(),
   nodes: z.array(z.object({ name: z.string(), role: z.enum(roles), address: z.string() })),
   ssh: z.object({

@@ -1,7 +1,9 @@
 // The lab as tests use it: bring it up or join one that runs, act in it as the operator, break it, end it.
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
+import { isDeepStrictEqual } from 'node:util'
 import { type Argv, command, type Ended } from './command.ts'
 import { type LabDescription, readDescription } from './description.ts'
+import { parseProfiles } from './host-profiles.ts'
 import { defaultDirectory, type LabPaths, labPaths } from './paths.ts'
 import { type Say, sayOnStderr } from './say.ts'
 import { needsSimulatedMesos } from './services/faults.ts'
@@ -37,10 +39,11 @@ export async function labUp(options: LabOptions = {}): Promise<Lab> {
     version = '2.1.1',
     light = false,
     mesos = process.env.LAB_MESOS === 'real' && !light && masters > 0 ? 'real' : 'simulated',
+    profiles = parseProfiles(light ? '' : (process.env.LAB_PROFILE ?? '')),
     dir = defaultDirectory,
     say = sayOnStderr,
   } = options
-  const spec = { masters, agents, hosts, version, s3: options.s3 ?? !light, light, mesos }
+  const spec = { masters, agents, hosts, version, s3: options.s3 ?? !light, light, mesos, profiles }
   const running = options.reuse ? attach(dir) : undefined
   if (running?.matches(spec)) return running
   await up(dir, spec, say)
@@ -66,7 +69,7 @@ export class Lab {
     this.description = description
   }
 
-  matches({ masters, agents, hosts, version, s3, mesos, light = false }: LabSpec): boolean {
+  matches({ masters, agents, hosts, version, s3, mesos, light = false, profiles = {} }: LabSpec): boolean {
     const { nodes, ...own } = this.description
     const count = (role: Role) => nodes.filter(node => node.role === role).length
     return (
@@ -75,6 +78,7 @@ export class Lab {
       count('host') === hosts &&
       own.version === version &&
       (own.mesos ?? 'simulated') === mesos &&
+      isDeepStrictEqual(own.profiles ?? {}, profiles) &&
       own.light === light &&
       (own.s3 !== null) === s3
     )

@@ -5,8 +5,9 @@ import { z } from 'zod'
 import { startBootstrap } from './bootstrap-host.ts'
 import { makeCgroup, mountHierarchy, moveInto } from './cgroups.ts'
 import { must } from './command.ts'
-import { type LabDescription, sshAccess, writeDescription } from './description.ts'
+import { type LabDescription, profilesSchema, sshAccess, writeDescription } from './description.ts'
 import { switchFault } from './faults.ts'
+import { profileFiles } from './host-profiles.ts'
 import { LabNode } from './lab-node.ts'
 import { makeBridge } from './network.ts'
 import { ensureKeys, hostFiles, type NodeFile } from './node-files.ts'
@@ -26,6 +27,7 @@ const orderSchema = z.object({
   version: z.string(),
   s3: z.boolean(),
   mesos: z.enum(mesosKinds),
+  profiles: profilesSchema.default({}),
   image: z.string(),
 })
 type Order = z.infer<typeof orderSchema>
@@ -92,10 +94,10 @@ class Supervisor {
   async #filesOf({ spec }: LabNode): Promise<readonly NodeFile[]> {
     const nodes = this.#nodes.map(node => node.spec)
     const { role } = spec
-    if (role === 'host') return hostFiles(spec, nodes, this.#paths)
     const files = await Promise.all([
       hostFiles(spec, nodes, this.#paths),
-      nodeFiles({ ...spec, role, ...this.#cluster() }),
+      role === 'host' ? [] : nodeFiles({ ...spec, role, ...this.#cluster() }),
+      profileFiles(this.#order.profiles, spec.name, this.#order.image),
     ])
     return files.flat()
   }
@@ -134,6 +136,7 @@ class Supervisor {
       supervisor: Number(readFileSync(this.#paths.pid, 'utf8')),
       light: false,
       mesos: this.#order.mesos,
+      profiles: this.#order.profiles,
       operatorAddress,
       nodes: this.#nodes.map(({ spec }) => spec),
       ssh: sshAccess(this.#paths),

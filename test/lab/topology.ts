@@ -3,6 +3,11 @@
 export const mesosKinds = ['simulated', 'real'] as const
 export type MesosKind = (typeof mesosKinds)[number]
 
+export const hostProfiles = ['el7', 'coreos', 'noexec-tmp'] as const
+export type HostProfile = (typeof hostProfiles)[number]
+/** By the name of a node. `all` is for those that are not named. */
+export type NodeProfiles = Readonly<Record<string, readonly HostProfile[]>>
+
 export interface LabSpec {
   readonly masters: number
   readonly agents: number
@@ -15,6 +20,8 @@ export interface LabSpec {
   /** Nodes as folders on loopback addresses, for machines that allow no containers. */
   readonly light?: boolean
   readonly mesos: MesosKind
+  /** The light lab has none. */
+  readonly profiles?: NodeProfiles
 }
 
 export const roles = ['master', 'agent', 'host'] as const
