@@ -1,6 +1,7 @@
 // Asks a node for its version, role, identity and units, with one script.
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
+import { addressesCommand } from '../base/addresses-command.ts'
 import { version } from '../plan/values.ts'
 import { fullDisksFunction } from './full-disks.ts'
 import { clusterIdFile, versionFile } from './master-files.ts'
@@ -22,7 +23,7 @@ export const sayNoAddress = (printed: string | undefined): string =>
 export const nodeScript = `
 ${sayFunction}
 say detect_ip "$(${detectIpFile} 2>/dev/null)"
-say addresses "$(hostname -I 2>/dev/null)"
+say addresses "$(${addressesCommand})"
 say roles "$(ls /etc/mesosphere/roles 2>/dev/null)"
 say cluster_id "$(cat /${clusterIdFile} 2>/dev/null)"
 say version "$(cat /${versionFile} 2>/dev/null)"

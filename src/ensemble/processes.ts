@@ -1,5 +1,7 @@
 // Finds the ZooKeeper servers that run on a host, and what has started each.
+
 import { resolve } from 'node:path/posix'
+import { addressesCommand } from '../base/addresses-command.ts'
 
 /** dcosctl's own unit for a server that has none. */
 export const standInUnit = (port: number): string => `dcosctl-zookeeper-${port}.service`
@@ -18,7 +20,7 @@ servers() {
 /** The host's addresses, then a line for each server. Any user can start a process that looks like one: each field is base64. */
 export const processesScript = `${serversFunction}
 field() { printf ' %s' "$(head -c 262144 | base64 -w 0)"; }
-echo $(hostname -I 2>/dev/null)
+echo $(${addressesCommand})
 for pid in $(servers | head -n 10); do
   parent=$(awk '/^PPid:/ { print $2 }' /proc/$pid/status)
   unit=$(sed -n 's,^\\(0:\\|.*name=systemd\\):.*/\\([A-Za-z0-9][A-Za-z0-9_.@-]*\\.service\\)$,\\2,p' /proc/$pid/cgroup | head -n 1)
