@@ -16,7 +16,7 @@ export interface Read {
   readonly upTo: number
   /** What `journalctl` takes to go on behind the last entry. */
   readonly next: string
-  /** There were more, and only the newest are here. */
+  /** There were more, and only the newest are here. Behind a cursor none is left out: the rest comes next time. */
   readonly cut: boolean
 }
 
@@ -26,12 +26,19 @@ export const mostEntries = 20_000
 /**
  * $1 unit, $2 where to begin, $3 most entries. Both names are asked for: an operator may leave the prefix out.
  * systemd before 236 has no `--output-fields` and prints all of them.
+ * With `--since`, `-n` keeps the oldest entries, and in systemd 219 it does not work with `--reverse`: so `head` cuts.
  */
 const script = `
 date +%s%6N
 fields=--output-fields=MESSAGE
 journalctl "$fields" -n 0 >/dev/null 2>&1 || fields=--quiet
-exec journalctl -o json --all --no-pager "$fields" --unit="$1" --unit="${unitPrefix}$1" "$2" -n "$3"`
+entries() { journalctl -o json --all --no-pager --quiet "$fields" --unit="$unit" --unit="${unitPrefix}$unit" "$@"; }
+unit=$1
+case $2 in --since=*) ;; *) entries "$2" -n "$3"; exit ;; esac
+exec 3>&1
+code=$({ { entries "$2" --reverse; echo $? >&4; } | head -n "$3" | tac >&3; } 4>&1)
+# 141 is SIGPIPE: head has enough.
+[ "$code" = 141 ] || exit "$code"`
 
 const readWithin = 60_000
 const mostBytes = 128 * 1024 * 1024
@@ -65,6 +72,6 @@ export async function readNodeJournal(host: Host, unit: string, from: string): P
     entries: found.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
     upTo: microseconds.parse(clock),
     next: last ? `${behind}${last.__CURSOR}` : from.startsWith(behind) ? from : sinceClock(clock),
-    cut: found.length === mostEntries,
+    cut: found.length === mostEntries && !from.startsWith(behind),
   }
 }
