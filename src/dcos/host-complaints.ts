@@ -1,5 +1,6 @@
 // What is wrong with a node's host. Health checks and upgrades judge it alike.
 import { type Complaint, notMeasured } from '../base/complaint.ts'
+import { compareNames } from '../cluster/ranks.ts'
 import type { NodeHost } from './node-host.ts'
 import { zookeeperTransactions } from './service-data.ts'
 
@@ -36,8 +37,21 @@ export function complainOfIam({ iamRanges }: NodeHost): Complaint {
 
 export const leastSystemd = 218
 
-export const missingRequirements = ({ noexec, hasIpset, systemd }: NodeHost): readonly string[] => [
-  ...(noexec.length > 0 ? [`nothing can be executed in ${noexec.join(' and ')}`] : []),
-  ...(hasIpset ? [] : ['no ipset']),
-  ...(systemd !== undefined && systemd < leastSystemd ? [`systemd ${systemd}`] : []),
-]
+/** The first release of each line that executes nothing in /tmp (dcos/dcos, DCOS-53077). All from 2.0 on don't. */
+const noexecTmpSince: Readonly<Record<string, string>> = { '1.11': '1.11.11', '1.12': '1.12.4', '1.13': '1.13.1' }
+
+function supportsNoexecTmp(version: string): boolean {
+  const line = version.split('.', 2).join('.')
+  return compareNames(version, noexecTmpSince[line] ?? '2.0') >= 0
+}
+
+/** `version`: the DC/OS that is to run there. */
+export function missingRequirements(host: NodeHost, version = host.version): readonly string[] {
+  const { hasIpset, systemd } = host
+  const noexec = host.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))
+  return [
+    ...(noexec.length > 0 ? [`nothing can be executed in ${noexec.join(' and ')}`] : []),
+    ...(hasIpset ? [] : ['no ipset']),
+    ...(systemd !== undefined && systemd < leastSystemd ? [`systemd ${systemd}`] : []),
+  ]
+}

@@ -1,8 +1,9 @@
 // What a node's host is like, by one script: clock, memory, disks, journal, certificates. Pure parser beside it.
 import { X509Certificate } from 'node:crypto'
 import { findRunnerScript, resultOfCheck } from './check-runner.ts'
+import { versionFile } from './master-files.ts'
 import { mesosFolderFunction } from './mesos-folders.ts'
-import { brokenSwapScript } from './node.ts'
+import { brokenSwapScript, readVersion } from './node.ts'
 import { readSaid, sayFunction } from './said.ts'
 import { zookeeperTransactions } from './service-data.ts'
 import { units } from './units.ts'
@@ -51,6 +52,7 @@ PATH=$PATH:/usr/sbin:/sbin
 zookeeper=$(processes ${units.zookeeper})
 say systemd "$(timeout 5 systemctl show -p Version 2>/dev/null)"
 say os "$(. /etc/os-release 2>/dev/null; echo "$ID")"
+say version "$(cat /${versionFile} 2>/dev/null)"
 say kernel "$(uname -r)"
 say memory "$(awk '/^MemTotal:/ { print $2 }' /proc/meminfo)"
 say swapped "$(for pid in $zookeeper $(processes ${units.mesosMaster}); do
@@ -111,6 +113,8 @@ interface Starts {
 /** A field is undefined where the host could not tell. */
 export interface NodeHost {
   readonly brokenSwap: string | undefined
+  /** Of DC/OS. */
+  readonly version: string | undefined
   readonly systemd: number | undefined
   /** By the kernel and by DC/OS' own check, which also looks how far it is off. */
   readonly clock: { readonly isInSync: boolean; readonly says: string } | undefined
@@ -120,7 +124,7 @@ export interface NodeHost {
   /** Memory of ZooKeeper and Mesos that is in swap space. */
   readonly swappedKib: number | undefined
   readonly disks: readonly Disk[]
-  /** Folders from which nothing can be executed, though DC/OS has to. */
+  /** Folders from which nothing can be executed. */
   readonly noexec: readonly string[]
   readonly hasIpset: boolean
   readonly kernel: string | undefined
@@ -171,6 +175,7 @@ export function readNodeHost(output: string): NodeHost {
   const iam = value('iam')
   return {
     brokenSwap: all.get('swap'),
+    version: readVersion(all.get('version')),
     systemd: numberIn(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
     clock: clockOf(is('clock', 'yes'), resultOfCheck('clock_sync', all.get('clock-check') ?? '')),
     os: value('os'),

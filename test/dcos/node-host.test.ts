@@ -1,6 +1,7 @@
 // What a node's host says of itself, as the script prints it on real ones.
 import { execFileSync } from 'node:child_process'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { missingRequirements } from '../../src/dcos/host-complaints.ts'
 import { nodeHostScript, readNodeHost } from '../../src/dcos/node-host.ts'
 
 /** A certificate made for this test; the script turns line breaks into spaces. */
@@ -21,6 +22,7 @@ systemd=Version=219
 clock=yes
 clock-check={"status":2,"checks":{"clock_sync":{"status":2,"output":"clock is off by 212 ms\\n"}}}
 os=centos
+version={ "version": "1.13.0" }
 kernel=3.10.0-1160.el7.x86_64
 memory=16266364
 swapped=2048
@@ -54,6 +56,7 @@ test('everything that a host says is read', () => {
     brokenSwap: 'install_progress',
     systemd: 219,
     os: 'centos',
+    version: '1.13.0',
     memoryKib: 16_266_364,
     swappedKib: 2048,
     // DC/OS' own check knows more than the kernel.
@@ -111,4 +114,21 @@ test('the script runs in a plain POSIX shell and ends well on a machine without 
   const { disks, starts } = readNodeHost(execFileSync('/bin/sh', { input: nodeHostScript, encoding: 'utf8' }))
   expect(disks.find(({ folder }) => folder === '/')?.kib).toBeGreaterThan(0)
   expect(starts).toEqual({})
+})
+
+describe('a /tmp without exec', () => {
+  const missing = (version: string | undefined, noexec = ['/tmp']) =>
+    missingRequirements({ ...readNodeHost(said), version, noexec })
+
+  test.each(['1.11.11', '1.12.4', '1.13.1', '1.13.10', '2.0.0', '2.2.1'])('is no obstacle for %s', version => {
+    expect(missing(version)).toEqual([])
+  })
+
+  test.each(['1.10.11', '1.11.10', '1.12.3', '1.13.0', undefined])('is one for %s', version => {
+    expect(missing(version)).toEqual(['nothing can be executed in /tmp'])
+  })
+
+  test('does not excuse the folders of DC/OS', () => {
+    expect(missing('2.2.1', ['/tmp', '/var/lib/dcos'])).toEqual(['nothing can be executed in /var/lib/dcos'])
+  })
 })

@@ -37,7 +37,7 @@ export const upkeep: readonly HealthCheck[] = [
     title: 'Nodes: the system requirements are met',
     category: 'nodes',
     severity: 'warning',
-    why: `DC/OS runs programs from /tmp and its own folders, and needs ipset and systemd ${leastSystemd} or newer. If one of these is missing, an upgrade fails half way.`,
+    why: `DC/OS runs programs from its own folders, and its oldest releases also from /tmp. It needs ipset and systemd ${leastSystemd} or newer. If one of these is missing, an upgrade fails half way.`,
     source: requirements,
     saw: `executable folders, ipset and systemd ${leastSystemd} on every node`,
     wanted: 'all of these',
