@@ -199,6 +199,8 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunO
   if (script === agentSettingsScript) return said([...node.settings, ''].join('\n'))
   if (script === checkRunnerScript)
     return said(`\nnode-poststart=${node.checks['node-poststart']} \ncluster=${node.checks.cluster} \n`)
+  const answer = node.steps.answer(node, script, options)
+  if (answer !== undefined) return said(answer)
   if (script.includes('sha256sum') && script.includes('curl')) {
     if (node.scriptDigest === undefined) return { exit: 22, stdout: '', stderr: 'curl: (22) error: 404\n' }
     return said(`${node.scriptDigest}  -\n`)
@@ -207,9 +209,7 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunO
     if (node.script === undefined) return { exit: 22, stdout: '', stderr: 'curl: (22) error: 404\n' }
     return said(node.script)
   }
-  const answer = node.steps.answer(node, script, options)
-  if (answer === undefined) throw new Error(`the fake ${node.name} does not know this script: ${script.slice(0, 60)}`)
-  return said(answer)
+  throw new Error(`the fake ${node.name} does not know this script: ${script.slice(0, 60)}`)
 }
 
 const hasOf = ({ holds }: FakeNode): string =>

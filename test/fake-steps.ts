@@ -2,7 +2,14 @@
 
 import { ScriptFailed, SshConnectionLost } from '../src/ssh/errors.ts'
 import type { RunOptions } from '../src/ssh/host.ts'
-import { followScript, otherRunningStepScript, startScript, stepStateScript } from '../src/ssh/step-scripts.ts'
+import {
+  followScript,
+  otherRunningStepScript,
+  probeScript,
+  removeScript,
+  startScript,
+  stepStateScript,
+} from '../src/ssh/step-scripts.ts'
 import type { FakeNode } from './fake-node.ts'
 
 export interface FakeStep {
@@ -33,11 +40,21 @@ export class FakeSteps {
   readonly lose: Lost[] = []
   /** Then no step can be started. */
   isDiskFull = false
+  /** What the probe fails with. */
+  problem: string | undefined
   becomes: Script = { exit: 0, output: 'done\n' }
 
   /** Undefined for a script that has nothing to do with steps. */
   answer(node: FakeNode, script: string, { args = [], stdin }: RunOptions): string | undefined {
     if (script === stepStateScript) return this.#sent(node, 'look', this.#look(args[0] ?? ''))
+    if (script === probeScript) {
+      if (this.problem !== undefined) throw new ScriptFailed(node.name, 4, this.problem, 'looking at a step')
+      return this.#look(args[1] ?? '')
+    }
+    if (script === removeScript) {
+      for (const folder of this.begun.keys()) if (folder.startsWith(`${args[1]}/`)) this.begun.delete(folder)
+      return ''
+    }
     if (script === otherRunningStepScript) return this.#other(args[0] ?? '', args[1] ?? '')
     if (script === startScript) {
       if (this.isDiskFull) throw new ScriptFailed(node.name, 1, 'sh: 51: printf: printf: I/O error', 'starting')

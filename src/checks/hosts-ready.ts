@@ -11,7 +11,7 @@ import {
 } from '../dcos/host-complaints.ts'
 import { masterMetrics, overlayLogRecovered } from '../mesos/master-metrics.ts'
 import type { NodeName } from '../plan/types.ts'
-import { hostBasics } from '../survey/node-host.ts'
+import { findStepProblem, hostBasics } from '../survey/node-host.ts'
 import { someAgents } from '../survey/some-agents.ts'
 import { serviceOn, type World } from '../world/world.ts'
 import type { Ask } from './checker.ts'
@@ -24,7 +24,8 @@ export const hostsReady: Ask<'hosts-ready'> = async ({ masters }, world) => {
   const warnings: string[] = []
   const words = {
     well: `on ${count(nodes, 'node')}`,
-    wanted: 'clocks in sync, free disk space, complete installations, and databases with all their copies',
+    wanted:
+      'hosts that can run steps, clocks in sync, free disk space, complete installations, and databases with all their copies',
     remedy: () => 'see what to do about it:  dcosctl check --all',
   }
   const verdict = await everyNode(nodes, words, async node => {
@@ -39,7 +40,7 @@ export const hostsReady: Ask<'hosts-ready'> = async ({ masters }, world) => {
 }
 
 async function complaintsOf(world: World, node: NodeName, isMaster: boolean) {
-  const host = await hostBasics(world, node)
+  const [host, stepProblem] = await Promise.all([hostBasics(world, node), findStepProblem(world, node)])
   const limit = world.file.checks.limits[freeSpace.id] ?? freeSpace.usual
   const found: readonly (readonly [what: string, complaint: Complaint])[] = [
     ['clock', complainOfClock(host)],
@@ -48,11 +49,14 @@ async function complaintsOf(world: World, node: NodeName, isMaster: boolean) {
     ['IAM database', complainOfIam(host)],
     ['overlay log', isMaster ? await complainOfOverlay(world, node) : undefined],
   ]
-  return found.flatMap(([what, complaint]) => {
+  const complaints = found.flatMap(([what, complaint]) => {
     if (complaint === undefined) return []
     const isError = typeof complaint === 'string'
     return [{ isError, says: `has a problem with its ${what}: ${isError ? complaint : complaint.says}` }]
   })
+  return stepProblem === undefined
+    ? complaints
+    : [{ isError: true, says: `can't run steps: ${stepProblem}` }, ...complaints]
 }
 
 /** Agents that come back get no overlay network without it. */

@@ -21,7 +21,7 @@ import { answersAnybody } from '../survey/from-here.ts'
 import { leadingMarathon } from '../survey/marathon.ts'
 import { leadingMesos } from '../survey/mesos-leader.ts'
 import { newestBackup } from '../survey/newest-backup.ts'
-import { nodeHost } from '../survey/node-host.ts'
+import { findStepProblem, nodeHost } from '../survey/node-host.ts'
 import { provesDown } from '../survey/outage.ts'
 import { someAgents } from '../survey/some-agents.ts'
 import { serverCounters, serverState } from '../survey/zookeeper-server.ts'
@@ -53,6 +53,11 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
   const onMasters = <T>(ask: (master: NodeName) => Promise<T>) => remembered(() => askEach(masters, ask))
   /** Clock, memory, disks, journal. */
   const masterHosts = onMasters(master => nodeHost(world, master))
+  /** The active agents that are logged in to; `rest` says who is not. */
+  const sample = remembered(async () => {
+    const { agents, drained: _, ...rest } = await someAgents(world)
+    return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
+  })
   const newest = remembered(() => newestBackup(world))
   const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => checkers[check.ask](check, world, signal)
   return {
@@ -79,11 +84,15 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
     masterHosts,
     /** The same, and active agents; `rest` says who was not asked. */
     nodeHosts: remembered(async () => {
-      const { agents, drained: _, ...rest } = await someAgents(world)
-      const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
+      const { active, ...rest } = await sample()
       const hosts = await Promise.all([masterHosts(), askEach(active, agent => nodeHost(world, agent))])
       return { hosts: hosts.flat(), ...rest }
     }),
+    /** Of the same nodes: why no step would run there. */
+    async stepProblems() {
+      const { active, ...rest } = await sample()
+      return { problems: await askEach([...masters, ...active], node => findStepProblem(world, node)), ...rest }
+    },
     /** Until when Admin Router's certificate is valid on each master, or why it has none. */
     certificates: onMasters(master => adminRouterCertificate(world, master)),
     apps: remembered(async () => apps(await marathon())),

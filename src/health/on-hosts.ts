@@ -61,3 +61,24 @@ export const hostsAnswer: HealthCheck = {
     )
   },
 }
+
+export const stepsRun: HealthCheck = {
+  id: 'steps-run',
+  title: 'Nodes: dcosctl can run steps everywhere',
+  category: 'nodes',
+  severity: 'error',
+  why: 'Upgrades, restarts and reinstallations run as transient systemd units. This check tries the part of that which only reads.',
+  source: 'https://www.freedesktop.org/software/systemd/man/latest/systemd-run.html',
+  async ask({ stepProblems }) {
+    const { problems, rest } = await stepProblems()
+    const words = {
+      saw: 'systemd answers, and all programs are there',
+      wanted: 'no error',
+      remedy: 'fix that on the node, then try a whole step:  dcosctl upgrade --rehearse',
+    }
+    return withRest(
+      onAnswering(problems, words, askWhy, problem => problem),
+      rest,
+    )
+  },
+}

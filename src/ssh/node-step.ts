@@ -14,7 +14,14 @@ import {
 import type { Host } from './host.ts'
 import { outputOf } from './output-of.ts'
 import { type StepName, stepPaths } from './step-name.ts'
-import { followScript, otherRunningStepScript, startScript, stepStateScript, unitScript } from './step-scripts.ts'
+import {
+  followScript,
+  otherRunningStepScript,
+  probeScript,
+  startScript,
+  stepStateScript,
+  unitScript,
+} from './step-scripts.ts'
 import { type RunningStep, readRunningStep, readStepAnswer, type StepAnswer, type StepState } from './step-state.ts'
 
 /** In ms. A start may wait 20 s for another one. */
@@ -54,6 +61,15 @@ export type EndedStep = Exclude<StepState, { state: 'running' }> & { readonly ta
 export async function lookAtStep(host: Host, name: StepName): Promise<StepState> {
   const { folder, unit } = stepPaths(name)
   return (await ask(host, stepStateScript, [folder, unit], 'looking at a step')).step
+}
+
+/**
+ * Tries everything that starting and following a step needs and that changes nothing.
+ * @throws ScriptFailed or StrangeAnswer, saying what would fail
+ */
+export async function probeSteps(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
+  const { base, folder, unit } = stepPaths({ ...place, run: 'probe', part: 'probe' })
+  await ask(host, probeScript, [base, folder, unit], 'looking at a step')
 }
 
 /** Finds another step that the node runs, of any run. Changes nothing. */

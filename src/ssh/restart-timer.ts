@@ -9,7 +9,7 @@ const askWithin = 60_000
 
 /**
  * $1 folder, $2 unit, $3 seconds, $4 bytes, $5 base; the script on stdin. Arming again restarts the
- * time.
+ * time. The command has no `%`: systemd 219 would take it for a specifier.
  */
 const armScript = `
 set -eu
@@ -31,7 +31,7 @@ case $(systemctl show -p ActiveState "$unit.service") in
 esac
 rm -f "$folder/fired"
 sync "$folder" 2>/dev/null
-fire='date +%s >"$1/fired" && sync "$1/fired" 2>/dev/null; exec /bin/sh "$1/script" >>"$1/output" 2>&1'
+fire='date >"$1/fired" && sync "$1/fired" 2>/dev/null; exec /bin/sh "$1/script" >>"$1/output" 2>&1'
 arm() { systemd-run "$@" --on-active="$seconds" --unit="$unit" /bin/sh -c "$fire" bring-back "$folder" >&2; }
 arm --timer-property=AccuracySec=1s || arm
 [ "$(systemctl show -p ActiveState "$unit.timer")" = ActiveState=active ]`

@@ -10,15 +10,24 @@ export const writeFunctions = `
 synced() { sync "$@" 2>/dev/null; }
 keep() { printf '%s\\n' "$2" >"$1.new" && synced "$1.new" && mv -f "$1.new" "$1" && synced "\${1%/*}"; }`
 
+/** `showUnit NAME` sets `$shown`. systemctl can fail without a word on stderr. */
+const showing = `
+showUnit() {
+  shown=$(systemctl show -p LoadState -p ActiveState -p SubState "$1.service") && return
+  echo "systemctl show ended with exit $? and printed:" \${shown:-nothing} >&2
+  return 4
+}`
+
 /**
  * Prints what is known about the step. The unit writes `exit` before it ends, so ask for the unit
- * first.
+ * first. Red Hat's systemd 219 has no InvocationID, and exits with 1 if asked for it.
  */
-const looking = `
+const looking = `${showing}
 look() {
-  shown=$(systemctl show -p LoadState -p ActiveState -p SubState -p InvocationID "$unit.service") || return 4
+  showUnit "$unit" || return
   echo "boot=$(cat /proc/sys/kernel/random/boot_id)"
   printf '%s\\n' "$shown"
+  systemctl show -p InvocationID "$unit.service" 2>/dev/null || :
   [ ! -d "$folder" ] || echo folder=there
   [ ! -f "$folder/started" ] || echo "started=$(cat "$folder/started")"
   [ ! -f "$folder/exit" ] || echo "exit=$(cat "$folder/exit")"
@@ -30,7 +39,7 @@ look() {
  * The file `last` names the step that was started last on this node. This prints it if it is
  * another step and still running. Transient units don't survive a reboot.
  */
-const asking = `
+const asking = `${showing}
 otherAtWork() {
   [ -e "$base/last" ] || return 0
   lastUnit='' place='' since=''
@@ -40,12 +49,42 @@ otherAtWork() {
     *) echo "$base/last names no step; remove it once no unit dcosctl-* is at work (systemctl list-units)" >&2; return 6;;
   esac
   [ "$lastUnit" != "$unit" ] || return 0
-  lastShown=$(systemctl show -p ActiveState -p SubState "$lastUnit.service") || return 4
-  case $lastShown in *ActiveState=inactive* | *ActiveState=failed* | *SubState=exited*) return 0;; esac
+  showUnit "$lastUnit" || return
+  case $shown in *ActiveState=inactive* | *ActiveState=failed* | *SubState=exited*) return 0;; esac
   [ ! -f "$base/$place/exit" ] || return 0
   [ ! -f "$base/$place/started" ] || read -r boot invocation by since <"$base/$place/started" || :
   echo "busy=$lastUnit $place $since"
 }`
+
+/** Sets `$seen` and `$by`: the highest fencing token that was here, and its run. */
+const readingToken = `
+readToken() {
+  seen='' by=''
+  [ -e "$base/token" ] || return 0
+  read -r seen by <"$base/token" || :
+  case $seen in ''|*[!0-9]*) echo "$base/token holds no number" >&2; exit 6;; esac
+}`
+
+/** Used to start and follow a step, and by the steps of an upgrade. */
+const programs = 'systemd-run flock sync base64 mktemp curl sha256sum bash'
+
+/** $1 base, $2 folder, $3 unit. Does all that a start does before its first write. */
+export const probeScript = `
+set -u
+base=$1 folder=$2 unit=$3
+${rootFolderFunctions}
+${looking}
+${asking}
+${readingToken}
+for program in ${programs}; do command -v $program >/dev/null || refuse "there is no $program in root's PATH"; done
+theirs=$(foreign "$base")
+[ -z "$theirs" ] || refuse "users other than root can write to \${theirs%/.}: dcosctl keeps nothing in $base"
+above=$base
+until [ -e "$above" ]; do above=$(dirname "$above"); done
+[ -d "$above" ] && [ -w "$above" ] || refuse "$above is no folder that root can write to"
+readToken
+otherAtWork >/dev/null || exit
+look`
 
 /** $1 base, $2 unit. Prints nothing unless another step is running. */
 export const otherRunningStepScript = `
@@ -93,16 +132,13 @@ ${rootFolderFunctions}
 ${writeFunctions}
 ${looking}
 ${asking}
+${readingToken}
 rootsFolder "$base"
 mkdir -p "$runFolder"
 exec 9>"$base/lock"
 flock -w 20 9 || { echo "another dcosctl holds $base/lock for 20 s" >&2; exit 5; }
-seen='' by=''
-if [ -e "$base/token" ]; then
-  read -r seen by <"$base/token" || :
-  case $seen in ''|*[!0-9]*) echo "$base/token holds no number" >&2; exit 6;; esac
-  if [ "$seen" -gt "$token" ]; then echo "fenced=$seen $by"; exit 0; fi
-fi
+readToken
+if [ "\${seen:-0}" -gt "$token" ]; then echo "fenced=$seen $by"; exit 0; fi
 [ "$seen" = "$token" ] || keep "$base/token" "$token $run"
 active=$(systemctl show -p ActiveState "$unit.service")
 case $active in
@@ -143,3 +179,18 @@ while [ "$patience" -gt 0 ] && [ ! -f "$folder/exit" ]; do
 done
 look || exit
 [ ! -f "$folder/output" ] || tail -c +$((offset + 1)) "$folder/output" | head -c 49152 | base64`
+
+/** $1 base, $2 run's folder, $3 unit. Ends the unit if it still runs. */
+export const removeScript = `
+set -eu
+base=$1 runFolder=$2 unit=$3
+${rootFolderFunctions}
+${showing}
+rootsFolder "$base"
+showUnit "$unit"
+case $shown in
+  *ActiveState=inactive*) ;;
+  *ActiveState=failed*) systemctl reset-failed "$unit.service" ;;
+  *) systemctl stop "$unit.service" ;;
+esac
+rm -rf -- "$runFolder"`

@@ -2,6 +2,8 @@
 
 import { hostBasicsScript, type NodeHost, nodeHostScript, readNodeHost } from '../dcos/node-host.ts'
 import type { NodeName } from '../plan/types.ts'
+import { failureOf, ScriptFailed } from '../ssh/errors.ts'
+import { probeSteps } from '../ssh/node-step.ts'
 import type { World } from '../world/world.ts'
 import { askAsRoot } from './node.ts'
 
@@ -26,3 +28,14 @@ export async function nodeHost(world: Pick<World, 'hosts' | 'file'>, name: NodeN
 /** Only clock, disks, packages and IAM database, at once. @throws as `askAsRoot` */
 export const hostBasics = async (world: Pick<World, 'hosts'>, name: NodeName): Promise<NodeHost> =>
   readNodeHost(await askAsRoot(world, name, hostBasicsScript, { purpose: 'inspecting the host', within: scriptWithin }))
+
+/** Returns why no step of a run would work on this node, if none would. @throws errors of the connection */
+export async function findStepProblem({ hosts }: Pick<World, 'hosts'>, name: NodeName): Promise<string | undefined> {
+  try {
+    await probeSteps(await hosts.host(name))
+    return undefined
+  } catch (error) {
+    if (error instanceof ScriptFailed) return failureOf(error)
+    throw error
+  }
+}

@@ -153,6 +153,17 @@ describe('hosts-ready', () => {
     })
   })
 
+  test.each(['m2', 'a3'])('%s stops an upgrade if no step would run there', async node => {
+    const verdict = await ask(fake => {
+      fake.node(node).steps.problem = 'systemctl show ended with exit 1 and printed: nothing'
+    })
+
+    expect(verdict).toMatchObject({
+      well: false,
+      saw: `${node} can't run steps: systemctl show ended with exit 1 and printed: nothing`,
+    })
+  })
+
   test('a warning does not, but it is said, and so is what could not be measured', async () => {
     const verdict = await ask(fake => {
       fake.node('m1').freeKib = 600_000

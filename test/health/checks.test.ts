@@ -33,6 +33,7 @@ const withZnodeOf = (kib: number) =>
 const broken: Readonly<Record<string, Partial<Seen>>> = {
   'number-of-masters': { masters: ['m1', 'm2', 'm3', 'm4'] },
   'hosts-answer': { hostTrouble: 'sudo wants a password' },
+  'steps-run': { stepProblem: 'systemctl show ended with exit 1' },
   'clock-in-sync': host({ clock: { isInSync: false, says: 'off by 212 ms' } }),
   'no-swapping': host({ swappedKib: 2000 }),
   'disk-space': host({ disks: [{ folder: '/var/log', mount: '/', kib: 100_000_000, freeKib: 9_000_000 }] }),
@@ -41,7 +42,7 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'zookeeper-too-large': host({ tooLarge: 1 }),
   'kernel-healthy': host({ blocked: 3 }),
   'masters-close': host({ trips: { ...healthy.host.trips, '127.0.0.12': 31.4 } }),
-  requirements: host({ noexec: ['/tmp'] }),
+  requirements: host({ noexec: ['/var/lib/dcos'] }),
   ipv6: host({ lacksIpv6: true }),
   distribution: host({ os: 'debian' }),
   'docker-answers': host({ dockerAnswers: false }),

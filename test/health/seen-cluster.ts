@@ -16,6 +16,7 @@ export interface Seen extends Omit<Answers, 'masterHosts'> {
   readonly flags: Readonly<Record<string, string>>
   readonly host: NodeHost
   readonly hostTrouble?: string
+  readonly stepProblem?: string
   /** Versions of Docker, a master each. */
   readonly dockers?: readonly string[]
   readonly agents: readonly AgentInBrief[]
@@ -122,6 +123,7 @@ export const healthy: Seen = {
     os: 'centos',
     memoryKib: 16 * 1024 * 1024,
     swappedKib: 0,
+    version: '2.1.1',
     noexec: [],
     hasIpset: true,
     lacksIpv6: false,
@@ -186,6 +188,7 @@ export function observed(seen: Seen): Observed {
     rolesInUse: async () => seen.rolesInUse,
     masterHosts: async () => hostsOf(masters),
     nodeHosts: async () => ({ hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]) }),
+    stepProblems: async () => ({ problems: ofEach(seen.stepProblem) }),
     certificates: async () => ofEach(certificate),
     apps: async () => seen.apps,
     deployments: async () => seen.deployments,

@@ -11,7 +11,7 @@ while [ "\${1#--}" != "$1" ]; do shift; done
 [ ! -e ${units}/$unit ] || { echo "Unit $unit was already loaded." >&2; exit 1; }
 echo $unit >>${units}/../runs
 echo "active running" >${units}/$unit
-setsid sh -c 'u=$1; shift; INVOCATION_ID=sim$$ "$@"; c=$?; if [ $c = 0 ]; then echo "active exited" >$u; else echo "failed failed" >$u; fi' sim ${units}/$unit "$@" </dev/null >/dev/null 2>&1 &
+setsid sh -c 'u=$1; shift; "$@"; c=$?; if [ $c = 0 ]; then echo "active exited" >$u; else echo "failed failed" >$u; fi' sim ${units}/$unit "$@" </dev/null >/dev/null 2>&1 &
 `
 
 const systemctl = (units: string) => `#!/bin/sh
@@ -22,7 +22,9 @@ case $1 in
     [ ! -e ${units}/$unit ] || { read -r state sub <${units}/$unit; load=loaded; }
     for word; do case $word in
       LoadState) echo LoadState=$load;; ActiveState) echo ActiveState=$state;; SubState) echo SubState=$sub;;
-    esac; done;;
+    esac; done
+    # As Red Hat's systemd 219, which lacks this property.
+    case $* in *InvocationID*) exit 1;; esac;;
   reset-failed|stop) rm -f ${units}/$unit;;
   *) echo "the simulated systemctl does not know $1" >&2; exit 1;;
 esac

@@ -2,7 +2,7 @@
 
 import type { ClusterFile } from '../../config/schema.ts'
 import type { HealthCheck } from '../health-check.ts'
-import { hostsAnswer } from '../on-hosts.ts'
+import { hostsAnswer, stepsRun } from '../on-hosts.ts'
 import { backupChecks } from './backups.ts'
 import { basicChecks } from './basic.ts'
 import { ensembleChecks } from './ensemble.ts'
@@ -19,6 +19,7 @@ export const healthChecks: readonly HealthCheck[] = [
   ...basicChecks,
   numberOfMasters,
   hostsAnswer,
+  stepsRun,
   ...hostChecks,
   mastersClose,
   ...upkeep,
