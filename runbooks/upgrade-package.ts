@@ -16,6 +16,8 @@ export interface PackageUpgrade {
   readonly changes: readonly string[]
   /** Fields that were changed in Marathon, and not through options. Undefined: unknown. */
   readonly lost: readonly string[] | undefined
+  /** Options that the new version does not have. */
+  readonly ignored: readonly string[]
   readonly canGoBack: boolean
   readonly hasPlans: { readonly before: boolean; readonly after: boolean }
   readonly remarks: readonly string[]
@@ -27,7 +29,7 @@ export interface PackageUpgrade {
 }
 
 export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): DcosPlan {
-  const { id, from, was, source, hasPlans, patience } = upgrade
+  const { id, from, was, source, hasPlans, patience, ignored } = upgrade
   const { name, version } = source.package
   const masters = facts.masters.map(master => master.name)
   const { frameworkId, apps } = facts.marathon
@@ -43,6 +45,12 @@ export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): 
     onFailure: 'pause',
     cluster: { name: facts.cluster.name, id: facts.cluster.id },
     title: `Upgrade ${id} in ${facts.cluster.name} from ${name} ${from} to ${version}`,
+    ...(ignored.length > 0 && {
+      summary: {
+        title: `${name} ${version} does not have these of your options, so they lose their effect`,
+        lines: ignored,
+      },
+    }),
     notes: notesOf(upgrade),
     accepted: upgrade.accepted,
     stages: stages(
@@ -77,10 +85,12 @@ export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): 
   }
 }
 
-const notesOf = ({ id, from, source, changes, lost, canGoBack, remarks }: PackageUpgrade): readonly string[] =>
+const notesOf = ({ id, from, source, changes, lost, ignored, canGoBack, remarks }: PackageUpgrade): readonly string[] =>
   notes(
     `Changes in its definition: ${changes.join(', ') || "only the package's labels"}.`,
-    source.options ? `The options in ${source.options.file} replace all stored ones.` : 'It keeps its stored options.',
+    source.options
+      ? `The options in ${source.options.file} replace all stored ones.`
+      : `It keeps its ${ignored.length > 0 ? 'other ' : ''}stored options.`,
     lost === undefined
       ? `If you changed ${id} directly in Marathon, that is lost. dcosctl can't tell: Cosmos did not render ${from} as it was installed.`
       : lost.length > 0 &&

@@ -1,26 +1,20 @@
 // Lists installed packages, and the upgrades that each allows. Reads only.
-import { because, remedyOf, wrongUsage } from '../base/errors.ts'
+import { because, refused, remedyOf, wrongUsage } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
 import { table } from '../cli/table.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { apps } from '../marathon/marathon.ts'
 import { points, textColumns, wrap } from '../plan/wrap.ts'
-import { anyCosmos, packageVersions, upgradesTo } from '../survey/cosmos.ts'
+import { anyCosmos, describeRelease, packageVersions, type Release, upgradesTo } from '../survey/cosmos.ts'
 import { versionsNow } from '../survey/dcos-versions.ts'
 import { leadingMarathon } from '../survey/marathon.ts'
 import type { World } from '../world/world.ts'
-import { type Need, needOf, newerThan } from './package-versions.ts'
+import { findUpgrades, type Need, needOf, type Upgrades } from './package-versions.ts'
 
 export interface InstalledPackage {
   readonly app: string
   readonly name: string
   readonly version: string
-}
-
-/** Newest first: what it allows in one step, and all that the repositories have. */
-export interface Upgrades {
-  readonly upgradesTo: readonly string[]
-  readonly newer: readonly string[]
 }
 
 interface Unknown {
@@ -38,8 +32,19 @@ export const cosmosRequestsAtOnce = 4
 
 export async function upgradesOf(world: World, { app, name, version }: InstalledPackage): Promise<Upgrades> {
   const cosmos = anyCosmos(world)
-  const [direct, all] = await Promise.all([upgradesTo(cosmos, app), packageVersions(cosmos, name)])
-  return { upgradesTo: newerThan(version, direct), newer: newerThan(version, all) }
+  const direct = upgradesTo(cosmos, app).catch(async (error: unknown) => {
+    // Cosmos passes this question on to the package's manager, which wants a login.
+    refuseManaged(app, await describeRelease(cosmos, name, version).catch(() => undefined))
+    throw error
+  })
+  const [allowed, releases] = await Promise.all([direct, packageVersions(cosmos, name)])
+  return findUpgrades(version, releases, allowed)
+}
+
+/** @throws DcosctlError REFUSED if another package installs and upgrades this one */
+export function refuseManaged(app: string, release: Release | undefined): void {
+  const manager = release?.manager?.packageName
+  if (manager) throw refused(`Only the package ${manager} can upgrade ${app}.`, 'use its own commands')
 }
 
 /** From Marathon's labels, so that there is a list even if Cosmos fails. */
@@ -84,7 +89,7 @@ export function packagesText({ dcos, packages }: PackageList, colours: boolean):
   return [table(head, rows, [17, 23, 24], colours), '', ...problems, ...advice].join('\n').trimEnd()
 }
 
-function sayUpgrades({ upgradesTo: direct, newer: [newest] }: Upgrades): string {
-  if (newest === undefined) return 'nothing newer'
+function sayUpgrades({ upgradesTo: direct, newer: [newest], unclear }: Upgrades): string {
+  if (newest === undefined) return unclear.length > 0 ? 'nothing clearly newer' : 'nothing newer'
   return direct.includes(newest) ? listSome(direct) : `${listSome(direct) || 'none'} (not directly: ${newest})`
 }

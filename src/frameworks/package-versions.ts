@@ -4,7 +4,6 @@ import type { Release } from '../survey/cosmos.ts'
 
 const preview = /-(alpha|beta|rc).*/i
 
-/** By name: Cosmos' release numbers only count within one repository. */
 const compareVersions = (a: string, b: string): number =>
   compareNames(a.replace(preview, ''), b.replace(preview, '')) ||
   Number(preview.test(b)) - Number(preview.test(a)) ||
@@ -12,9 +11,39 @@ const compareVersions = (a: string, b: string): number =>
 
 export const precedes = (version: string, other: string): boolean => compareVersions(version, other) < 0
 
-/** Newest first. */
-export const newerThan = (installed: string, versions: readonly string[]): readonly string[] =>
-  versions.filter(version => precedes(installed, version)).toSorted((a, b) => compareVersions(b, a))
+/** Each list has the highest version first. */
+export interface Upgrades {
+  /** Those of `newer` that the package allows in one step. */
+  readonly upgradesTo: readonly string[]
+  readonly newer: readonly string[]
+  /** Higher but released earlier, or lower but released later. */
+  readonly unclear: readonly string[]
+}
+
+/**
+ * Neither the version nor the release number alone tells what is newer. Packages have changed their
+ * numbering (kibana went from 4.5.3 to 2.0.0-5.5.1), and old lines get late fixes (marathon 1.4.12
+ * came after 1.6.490). `releases`: release numbers by version. `direct`: what Cosmos allows in one step.
+ */
+export function findUpgrades(
+  installed: string,
+  releases: ReadonlyMap<string, number>,
+  direct: readonly string[],
+): Upgrades {
+  const own = releases.get(installed)
+  // A number that is there twice shows several repositories, and each counts by itself.
+  const hasOrder = own !== undefined && new Set(releases.values()).size === releases.size
+  const isHigher = (version: string) => precedes(installed, version)
+  const isLater = (version: string) => (hasOrder ? (releases.get(version) ?? own) > own : isHigher(version))
+  const isNewer = (version: string) => isHigher(version) && (isLater(version) || direct.includes(version))
+  const all = [...releases.keys()].toSorted((a, b) => compareVersions(b, a))
+  const newer = all.filter(isNewer)
+  return {
+    upgradesTo: newer.filter(version => direct.includes(version)),
+    newer,
+    unclear: all.filter(version => !isNewer(version) && isHigher(version) !== isLater(version)),
+  }
+}
 
 export const allows = (versions: readonly string[], version: string): boolean =>
   versions.includes('*') || versions.includes(version)

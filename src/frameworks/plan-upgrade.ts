@@ -17,6 +17,7 @@ import { listSome } from '../cluster/list-some.ts'
 import { durationOf } from '../config/duration-flag.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { serviceKey } from '../dcos/service-name.ts'
+import { jsonOf } from '../http/service.ts'
 import { asMarathonShows, differingFields } from '../marathon/definition.ts'
 import type { Definition } from '../marathon/groups.ts'
 import { absolute } from '../marathon/ids.ts'
@@ -26,7 +27,8 @@ import { quoteIfNeeded } from '../ssh/quote.ts'
 import { anyCosmos, describeRelease, type Release } from '../survey/cosmos.ts'
 import { survey } from '../survey/survey.ts'
 import type { World } from '../world/world.ts'
-import { cosmosRequestsAtOnce, type InstalledPackage, upgradesOf } from './list-packages.ts'
+import { findIgnoredOptions } from './ignored-options.ts'
+import { cosmosRequestsAtOnce, type InstalledPackage, refuseManaged, upgradesOf } from './list-packages.ts'
 import { allows, precedes, stepsTo } from './package-versions.ts'
 import { backupOf } from './plan-cleanup.ts'
 import { hasPlans } from './plans-complete.ts'
@@ -51,15 +53,20 @@ export async function planPackageUpgrade(world: World, app: string, flags: Packa
   if (!name || !version) throw refused(`${id} was not installed from a package.`, see)
 
   const target = await chooseRelease(world, { app: id, name, version }, flags.to, Boolean(reason))
-  const { manager, minDcosReleaseVersion: needed } = target
-  if (manager) throw refused(`Only the package ${manager.packageName} can upgrade ${id}.`, 'use its own commands')
+  refuseManaged(id, target)
+  const needed = target.minDcosReleaseVersion
   if (needed && facts.masters.some(master => !master.version || precedes(master.version, needed)))
     throw refused(
       `${sayPackage(target)} needs DC/OS ${needed} or newer.`,
       'upgrade DC/OS first:  dcosctl upgrade --plan',
     )
 
-  const { definition, source } = await renderPackage(world, current, target, flags.options && resolve(flags.options))
+  const { definition, source, options } = await renderPackage(
+    world,
+    current,
+    target,
+    flags.options && resolve(flags.options),
+  )
   refuseOtherName(current, definition)
   const changes = differences(current, definition, settings)
   const asInstalled = await renderPackage(world, current, { name, version }).catch(() => undefined)
@@ -71,6 +78,7 @@ export async function planPackageUpgrade(world: World, app: string, flags: Packa
     source,
     changes: [...changes.values()],
     lost: byHand && [...byHand.keys()].filter(field => changes.has(field)),
+    ignored: findIgnoredOptions(jsonOf(options.reveal()), target.config),
     canGoBack: allows(target.downgradesTo, version),
     hasPlans: { before: hasPlans(current), after: hasPlans(definition) },
     remarks: foreseeRefusals([{ kind: 'app', id, definition, dependsOn: [] }], apps, settings),
@@ -90,11 +98,16 @@ async function chooseRelease(
 ): Promise<Release> {
   const { app, name, version } = installed
   const describe = (each: string) => describeRelease(anyCosmos(world), name, each)
-  const { upgradesTo, newer } = await upgradesOf(world, installed)
+  const { upgradesTo, newer, unclear } = await upgradesOf(world, installed)
   const to = wanted ?? upgradesTo[0] ?? newer[0]
-  if (to === undefined || !newer.includes(to))
+  if (to === undefined || ![...newer, ...unclear].includes(to))
     throw refused(
       `${app} runs ${name} ${version}. Newer versions in the repositories: ${listSome(newer) || 'none'}.`,
+      ...(unclear.length > 0
+        ? [
+            `version and release order disagree for ${listSome(unclear)}; if you know that one is newer, name it:  --to VERSION`,
+          ]
+        : []),
       see,
     )
   if (upgradesTo.includes(to) || anyPath) return describe(to)

@@ -26,6 +26,8 @@ const release = z.object({
   upgradesFrom: z.array(z.string()).default([]),
   downgradesTo: z.array(z.string()).default([]),
   minDcosReleaseVersion: version.optional(),
+  /** The JSON Schema of its options. */
+  config: z.unknown().optional(),
   /** Another package that installs and upgrades this one. */
   manager: z.object({ packageName: z.string() }).optional(),
 })
@@ -38,10 +40,12 @@ export async function upgradesTo(cosmos: Service, appId: string): Promise<readon
   return (await call(cosmos, 'service/describe', JSON.stringify({ appId }), answer)).upgradesTo
 }
 
-export async function packageVersions(cosmos: Service, packageName: string): Promise<readonly string[]> {
+/** Each version with its release number, which counts up within a repository. */
+export async function packageVersions(cosmos: Service, packageName: string): Promise<ReadonlyMap<string, number>> {
   const request = JSON.stringify({ packageName, includePackageVersions: true })
   const answer = z.object({ results: z.record(z.string(), z.string()) })
-  return Object.keys((await call(cosmos, 'package/list-versions', request, answer)).results)
+  const { results } = await call(cosmos, 'package/list-versions', request, answer)
+  return new Map(Object.entries(results).map(([version, number]) => [version, Number(number)]))
 }
 
 export async function describeRelease(cosmos: Service, packageName: string, packageVersion: string): Promise<Release> {
@@ -80,11 +84,16 @@ const mismatch = z.object({
   missing: names,
   unwanted: names,
 })
+/** Its validator also lists warnings, about keywords in the package's own schema. */
+const mismatches = z
+  .array(z.looseObject({ level: z.string().optional() }))
+  .transform(entries => entries.filter(({ level }) => level !== 'warning').map(entry => mismatch.safeParse(entry).data))
+  .transform(entries => entries.filter(entry => entry !== undefined))
 const repository = z.object({ name: z.string() }).optional()
 const failure = z
   .object({
     type: z.string(),
-    data: z.object({ repository, packageRepository: repository, errors: z.array(mismatch).optional() }).catch({}),
+    data: z.object({ repository, packageRepository: repository, errors: mismatches.optional() }).catch({}),
   })
   .catch({ type: 'no reason', data: {} })
 
@@ -101,7 +110,7 @@ function explain({ type, data }: z.output<typeof failure>, otherwise: string): D
       `No repository of the cluster has this ${type === 'PackageNotFound' ? 'package' : 'version'}.`,
       'add one that does:  dcos package repo add NAME URL',
     )
-  if (!data.errors) return refused(`${otherwise} (${type}).`)
+  if (!data.errors?.length) return refused(`${otherwise} (${type}).`)
   const fields = data.errors.map(
     ({ instance, keyword, missing, unwanted }) =>
       `${instance.pointer || '/'} (${[keyword, ...missing, ...unwanted].join(' ')})`,

@@ -67,6 +67,22 @@ describe('the list', () => {
     `)
   })
 
+  test('does not offer the first release of a package that has changed its numbering', async () => {
+    await cluster.install('kibana', '3.2.0-7.9.3')
+
+    expect(await list()).toMatch(/kibana 3.2.0-7.9.3 +nothing clearly newer/)
+    expect(await refusal({}, 'kibana')).toContain('Newer versions in the repositories: none.')
+  })
+
+  test('names the manager of a package that has one', async () => {
+    const manager = { packageName: 'kubernetes' }
+    cluster.cosmos.packages = cluster.cosmos.packages.map(each => ({ ...each, manager }))
+    await cluster.install('jenkins', '3.5.4')
+
+    expect(await list()).toContain('Only the package kubernetes can upgrade /jenkins.')
+    expect(await refusal({}, 'jenkins')).toContain('Only the package kubernetes can upgrade /jenkins.')
+  })
+
   test('names a repository that is gone, without its address', async () => {
     cluster.cosmos.lost = { name: 'Universe', uri: `https://me:${password}@universe.example/repo` }
 
@@ -83,6 +99,21 @@ describe('the list', () => {
 })
 
 describe('the plan', () => {
+  test('names the stored options that the new version does not have, without their values', async () => {
+    const section = (properties: JsonObject) => ({ type: 'object', properties })
+    const service = section({ name: { default: 'kafka' }, count: { default: 3 } })
+    changeNext({ config: section({ service }) })
+
+    const made = await plan()
+
+    expect(made.summary).toEqual({
+      title: `kafka ${next} does not have these of your options, so they lose their effect`,
+      lines: ['service.password'],
+    })
+    expect(made.notes).not.toContain('It keeps its stored options.')
+    expect(JSON.stringify(made)).not.toContain(password)
+  })
+
   test('takes the newest direct step, and has no option in it', async () => {
     const made = await plan()
 

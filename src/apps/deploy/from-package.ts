@@ -41,7 +41,7 @@ export async function renderPackage(
   app: Definition,
   { name, version }: PackageSource['package'],
   file?: string,
-): Promise<{ readonly definition: Definition; readonly source: PackageSource }> {
+): Promise<{ readonly definition: Definition; readonly source: PackageSource; readonly options: Secret }> {
   const options = file === undefined ? storedOptions(app) : await optionsIn(file)
   const definition = await renderApp(anyCosmos(world), app.id, { name, version }, options)
   const source = {
@@ -50,7 +50,7 @@ export async function renderPackage(
     sha256: sha256(Buffer.from(labelOf(definition, 'DCOS_PACKAGE_DEFINITION') ?? '')),
     options: file === undefined ? null : { file, sha256: sha256(Buffer.from(options.reveal())) },
   }
-  return { definition, source }
+  return { definition, source, options }
 }
 
 export const sayPackage = ({ name, version }: PackageSource['package']): string => `${name} ${version}`

@@ -12,6 +12,9 @@ class CosmosError extends Error {
   }
 }
 
+/** Cosmos asks a package's own manager through Admin Router, with the caller's token. */
+class NeedsLogin extends Error {}
+
 const mediaType = (name: string, version = 1) => `application/vnd.dcos.${name}+json;charset=utf-8;version=v${version}`
 const encode = (value: Json): string => Buffer.from(JSON.stringify(value)).toString('base64')
 const decode = (label: string): Json => parseJson(Buffer.from(label, 'base64').toString())
@@ -52,6 +55,7 @@ export class SimulatedCosmos {
       checkHeaders(headers, mediaType(`${name}-request`), produces)
       return reply(200, produces, await endpoint(parseJson(await body())))
     } catch (error) {
+      if (error instanceof NeedsLogin) return empty(401)
       const known = error instanceof SyntaxError ? notParsed(error.message) : error
       if (known instanceof CosmosError) return reply(400, mediaType('package.error'), known.body)
       return reply(500, mediaType('package.error'), { type: 'unhandled_exception', message: String(error) })
@@ -63,7 +67,10 @@ export class SimulatedCosmos {
     const [release, options] = [this.#find(request), objectAt(request, 'options')]
     const resolved = withDefaults(release.config, options)
     const errors = mismatches(release.config, resolved)
-    if (errors.length > 0) throw new CosmosError('JsonSchemaMismatch', 'Options JSON failed validation', { errors })
+    if (errors.length > 0)
+      throw new CosmosError('JsonSchemaMismatch', 'Options JSON failed validation', {
+        errors: [...warnings(release.config), ...errors],
+      })
     const app: JsonObject = JSON.parse(
       atob(release.marathon.v2AppMustacheTemplate).replaceAll(/\{\{(\w+)\.(\w+)\}\}/g, (_, section, name) =>
         JSON.stringify(String(objectAt(resolved, section)[name] ?? '')).slice(1, -1),
@@ -93,6 +100,7 @@ export class SimulatedCosmos {
     const installed: Package = label('DEFINITION')
       ? JSON.parse(gunzipSync(Buffer.from(textAt(decode(label('DEFINITION')), 'data'), 'base64')).toString())
       : this.#find({ packageName: label('NAME'), packageVersion: label('VERSION') })
+    if (installed.manager) throw new NeedsLogin()
     const all = this.#all().filter(({ name }) => name === installed.name)
     const options = label('OPTIONS') ? decode(label('OPTIONS')) : undefined
     return {
@@ -161,6 +169,15 @@ function withDefaults(schema: JsonObject, given: Json | undefined): Json {
     ...given,
     ...Object.fromEntries(names.map(name => [name, withDefaults(objectAt(schema.properties, name), given?.[name])])),
   }
+}
+
+/** The validator warns of keywords that it does not know. Such an entry has no `instance` and no `keyword`. */
+function warnings(schema: JsonObject, pointer = ''): readonly Json[] {
+  const own = { level: 'warning', schema: { loadingURI: '#', pointer }, domain: 'syntax', ignored: ['media'] }
+  const inner = Object.keys(objectAt(schema, 'properties')).flatMap(name =>
+    warnings(objectAt(schema.properties, name), `${pointer}/properties/${name}`),
+  )
+  return schema.media ? [own, ...inner] : inner
 }
 
 /** Of JSON Schema only `type`, as java-json-tools/json-schema-validator reports it. */

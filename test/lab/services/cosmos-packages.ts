@@ -24,7 +24,7 @@ const release = (name: string, version: string, releaseVersion: number, app: Jso
   config: section({
     service: section({
       name: { type: 'string', default: name },
-      password: { type: 'string', default: '' },
+      password: { type: 'string', default: '', media: { type: 'application/x-secret+string' } },
       count: { type: 'integer', default: 3 },
     }),
   }),
@@ -67,4 +67,7 @@ export const labPackages: readonly Package[] = [
   kafka('2.3.0-1.1.0', 0, []),
   jenkins('3.6.0', 1),
   jenkins('3.5.4', 0),
+  // Its numbering changed after the first release.
+  release('kibana', '3.2.0-7.9.3', 1, {}),
+  release('kibana', '4.5.3', 0, {}),
 ]

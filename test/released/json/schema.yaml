@@ -1703,6 +1703,8 @@ frameworks upgrade:
   .packages[].newer[]: string
   .packages[].problem: string
   .packages[].remedy: null | string
+  .packages[].unclear: array
+  .packages[].unclear[]: string
   .packages[].upgradesTo: array | null
   .packages[].upgradesTo[]: string
   .packages[].version: string
