@@ -13,10 +13,24 @@ const targetLine = z.object({
 })
 const skipped = z.object({ bench: z.string(), skipped: z.string() })
 
-export const line = z.union([targetLine, figureLine, skipped])
+const line = z.union([targetLine, figureLine, skipped])
 export type Line = z.output<typeof line>
 
-export const say = (said: Line): void => void process.stdout.write(`${JSON.stringify(said)}\n`)
+/** Separates the figures from what programs that the bench started have printed. */
+export function parseBenchOutput(stdout: string): {
+  readonly lines: readonly Line[]
+  readonly other: readonly string[]
+} {
+  const printed = stdout.split('\n').filter(Boolean)
+  const isOurs = (text: string) => text.startsWith('{"bench":')
+  return {
+    lines: printed.filter(isOurs).map(text => line.parse(JSON.parse(text))),
+    other: printed.filter(text => !isOurs(text)),
+  }
+}
+
+export const say = ({ bench, ...rest }: Line): void =>
+  void process.stdout.write(`${JSON.stringify({ bench, ...rest })}\n`)
 
 /** The middle one; of an even number the lower of the two. */
 export function median(values: readonly number[]): number {

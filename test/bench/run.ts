@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
 import { join } from 'node:path'
-import { type Line, line } from './report.ts'
+import { type Line, parseBenchOutput } from './report.ts'
 
 const ending = '.bench.ts'
 const wanted = process.argv.slice(2)
@@ -38,10 +38,8 @@ for (const file of all) {
     stdio: ['ignore', 'pipe', 'inherit'],
     maxBuffer: 16 * 1024 * 1024,
   })
-  const said = stdout
-    .split('\n')
-    .filter(Boolean)
-    .map(text => line.parse(JSON.parse(text)))
+  const { lines: said, other } = parseBenchOutput(stdout)
+  for (const text of other) process.stderr.write(`${text}\n`)
   for (const one of said) process.stdout.write(`${row(one)}\n`)
   lines.push(...said)
   if (status === 0) continue

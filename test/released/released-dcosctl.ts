@@ -30,7 +30,11 @@ export function releasedDcosctl(commit: string): string {
   rmSync(unfinished, { recursive: true, force: true })
   mkdirSync(unfinished, { recursive: true })
   execFileSync('tar', ['-x', '-C', unfinished], { input: git(['archive', commit]) })
-  execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], { cwd: unfinished, stdio: 'inherit' })
+  // The stdout of a bench is for its figures.
+  execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+    cwd: unfinished,
+    stdio: ['ignore', 2, 2],
+  })
   renameSync(unfinished, folder)
   return folder
 }
