@@ -13,6 +13,7 @@ import type { LiveCluster } from '../../src/apps/lint/rule.ts'
 import { rules } from '../../src/apps/lint/rules/index.ts'
 import { locatedText } from '../../src/formats/located-text.ts'
 import type { AgentOffers } from '../../src/mesos/agent-offers.ts'
+import { countWork } from '../count-work.ts'
 import fc from '../fast-check.ts'
 import { recordedSettings } from '../marathon/recordings.ts'
 
@@ -252,14 +253,15 @@ test('an app without instances, or with placeholders, waits for no agent', () =>
   expect(findingsOf({ ...good, constraints: [['rack', 'IS', '{{rack}}']] })).toEqual([])
 })
 
-test('5,000 apps for the last of 10,000 agents are checked in seconds', () => {
+test('5,000 apps for the last of 10,000 agents are checked without asking each agent for each app', async () => {
   const many = Array.from({ length: 10_000 }, (_, last) => agent(last, {}, last < 9_990 ? '*' : 'slave_public'))
   const apps = Array.from({ length: 5_000 }, () => ({ ...good, acceptedResourceRoles: ['slave_public'] }))
-  const before = process.cpuUsage()
+  const definitions = located(JSON.stringify(apps))
 
-  expect(findingsOf(apps, clusterOf(...many))).toEqual([])
+  const { result, steps } = await countWork(() => lint(definitions, noExceptions, clusterOf(...many)))
 
-  expect(process.cpuUsage(before).user / 1e6).toBeLessThan(5)
+  expect(result.findings).toEqual([])
+  expect(steps).toBeLessThan(apps.length * many.length)
 })
 
 test('a running app keeps the room that its volumes reserve', () => {

@@ -59,7 +59,7 @@ test('two definitions that Marathon shows differently are never the same', () =>
 
   expect(pairs.length).toBeGreaterThan(15_000)
   expect(same.map(namesOf)).toEqual([])
-}, 120_000)
+})
 
 test('an exported definition is the same as the one that runs', () => {
   for (const { name, live } of sides)

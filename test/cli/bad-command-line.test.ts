@@ -5,10 +5,7 @@ import { existsSync } from 'node:fs'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-
-// Whole processes: a busy machine takes seconds to start each.
-vi.setConfig({ testTimeout: 120_000 })
+import { afterAll, beforeAll, expect, test } from 'vitest'
 
 const dcosctl = join(import.meta.dirname, '..', '..', 'bin/dcosctl')
 let folder = ''

@@ -2,10 +2,8 @@
 // @module-tag soak
 import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { scratch } from '../scratch.ts'
-
-vi.setConfig({ testTimeout: 600_000 })
 
 const url = `git+file://${resolve(import.meta.dirname, '../..')}`
 const install = (folder: string, ...flags: readonly string[]) =>

@@ -1,24 +1,23 @@
 // The npm package, packed and installed as people do it, in a scratch folder and without a registry.
 // @module-tag slow
+
 import { execFile } from 'node:child_process'
+import { statSync } from 'node:fs'
 import { cp, mkdtemp, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../src/base/secret.ts'
 import { s3Store } from '../../src/store/s3.ts'
 import { fixture, truth } from '../formats/zookeeper/fixtures.ts'
 import { startS3Double } from '../store/s3-double/s3-double.ts'
 import { backup, cluster, writeSample } from '../store/sample-backup.ts'
 import { helpTexts, wholeHelp } from './help-texts.ts'
-import { leastCpu } from './least-cpu.ts'
+import { findLoadedFiles } from './loaded-files.ts'
 
 const root = resolve(import.meta.dirname, '../..')
 const run = promisify(execFile)
-
-// Each start of a process may take seconds on a busy machine.
-vi.setConfig({ testTimeout: 300_000 })
 
 let folder = ''
 let launcher = ''
@@ -37,7 +36,7 @@ beforeAll(async () => {
   const prefix = join(folder, 'prefix')
   await run('npm', ['install', '--global', '--offline', '--prefix', prefix, join(folder, filename)], { cwd: folder })
   launcher = join(prefix, 'bin/dcosctl')
-}, 300_000)
+})
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
 test('it holds what was built and what people read, nothing of the development', () => {
@@ -81,24 +80,19 @@ test('it lists the backups of a store', async () => {
   expect(stdout).toContain(backup)
 })
 
-// A machine that is busy makes everything slower, the sources too: they take twice as long.
-test('a start costs at most 120 ms of CPU more than an empty script, a question to the store 400 ms in all', async () => {
+// `npm run bench -- start` has the milliseconds.
+test('a start loads a few bundled files, and a question to the store not the whole program', async () => {
   const { file, env } = await clusterFile()
-  const sources = join(root, 'bin/run.js')
   const installed = join(await realpath(launcher), '../run.js')
-  const list = ['backup', 'list', '--config', file]
-  const cpu = await leastCpu(
-    {
-      empty: ['--eval', ''],
-      help: [installed, '--help'],
-      helpOfSources: [sources, '--help'],
-      list: [installed, ...list],
-      listOfSources: [sources, ...list],
-    },
-    env,
-  )
-  expect(cpu('help') - cpu('empty')).toBeLessThanOrEqual(Math.max(120, 0.7 * (cpu('helpOfSources') - cpu('empty'))))
-  expect(cpu('list')).toBeLessThanOrEqual(Math.max(400, 0.7 * cpu('listOfSources')))
+  const megabytes = (files: readonly string[]) => files.reduce((sum, path) => sum + statSync(path).size, 0) / 1e6
+
+  const help = await findLoadedFiles([installed, '--help'], env)
+  const list = await findLoadedFiles([installed, 'backup', 'list', '--config', file], env)
+
+  expect(help.length).toBeLessThan(10)
+  expect(megabytes(help)).toBeLessThan(1)
+  expect(list.length).toBeLessThan(150)
+  expect(megabytes(list)).toBeLessThan(4.5)
 })
 
 test('it reads the files of a ZooKeeper', async () => {

@@ -1,19 +1,18 @@
-// What everybody pays at every start from a checkout. test/cli/npm-package.test.ts has the limits of what is installed.
+// What everybody pays at every start from a checkout. `npm run bench -- start` has the milliseconds.
 // @module-tag slow
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { leastCpu } from './least-cpu.ts'
+import { findLoadedFiles } from './loaded-files.ts'
 
-const program = join(import.meta.dirname, '../../bin/run.js')
-const loadsOclif = `import('node:module').then(it => { it.enableCompileCache(); return import('@oclif/core') })`
+const root = join(import.meta.dirname, '../..')
 
-test('--version and --help cost 150 ms of CPU more than an empty script, or three times oclif on a slow machine', async () => {
-  const cpu = await leastCpu({
-    empty: ['--eval', ''],
-    oclif: ['--eval', loadsOclif],
-    version: [program, '--version'],
-    help: [program, '--help'],
-  })
-  const more = (name: 'oclif' | 'version' | 'help') => cpu(name) - cpu('empty')
-  expect(Math.max(more('version'), more('help'))).toBeLessThanOrEqual(Math.max(150, 3 * more('oclif')))
+const packagesOf = (files: readonly string[]): readonly string[] =>
+  files.flatMap(file => /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(file)?.[1] ?? [])
+
+test.each(['--version', '--help'])('%s loads oclif, the commands, and next to nothing else', async flag => {
+  const files = await findLoadedFiles([join(root, 'bin/run.js'), flag], { PATH: process.env.PATH })
+  const { devDependencies } = (await import('../../package.json', { with: { type: 'json' } })).default
+
+  expect([...new Set(packagesOf(files))].filter(name => name in devDependencies)).toEqual(['@oclif/core'])
+  expect(files.filter(file => !/node_modules|\/commands\//.test(file)).length).toBeLessThan(20)
 })

@@ -1,21 +1,15 @@
 // A file that can't be a cluster file is refused at once, and a large one of a real cluster is read.
 // @module-tag slow
+
 import { expect, test } from 'vitest'
 import { parseClusterFile } from '../../src/config/load.ts'
+import { countWork } from '../count-work.ts'
 
 const head = 'cluster: { name: orchard, id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0 }\n'
 const masters = 'masters: [{ name: m1, address: 192.0.2.1 }]\nssh: {}\n'
 const address = (n: number): string => `10.${n >> 16}.${(n >> 8) & 255}.${n & 255}`
 const lines = (count: number, line: (n: number) => string): string =>
   Array.from({ length: count }, (_, n) => line(n)).join('')
-
-/** Seconds of processor time: those of the wall say more about what else this machine does. */
-function timed<T>(work: () => T): { readonly answer: T; readonly seconds: number } {
-  const before = process.cpuUsage()
-  const answer = work()
-  const { user, system } = process.cpuUsage(before)
-  return { answer, seconds: (user + system) / 1e6 }
-}
 
 const many = 100_001
 
@@ -24,22 +18,27 @@ test.each([
   ['masters without anything in them', `${head}masters: [${lines(many, () => '{},')}]\n`],
   ['agents', `${head}${masters}nodes:\n${lines(many, n => `  ${address(n)}: { name: a${n} }\n`)}`],
   ['lines of something else', lines(2_000_000, () => 'a: b\n')],
-])('a hundred thousand %s are refused within a second, with one finding', (_what, text) => {
-  const { answer, seconds } = timed(() => parseClusterFile(text))
+])('a hundred thousand %s are refused without being parsed, with one finding', async (_what, text) => {
+  const { result: answer, steps } = await countWork(() => parseClusterFile(text))
 
   expect(answer).toMatchObject({
     findings: [{ line: 1, says: expect.stringContaining('too much for a cluster file') }],
   })
   expect('findings' in answer && answer.findings).toHaveLength(1)
-  expect(seconds).toBeLessThan(1)
+  expect(steps).toBeLessThan(many / 10)
 })
 
-test.each(['[', '- ', '&a ', '? ', '"a"'])('4 MB of "%s" on one line are refused at once', piece => {
-  const { answer, seconds } = timed(() => parseClusterFile(piece.repeat(4e6 / piece.length)))
+test.each(['[', '- ', '&a ', '? ', '"a"'])(
+  '4 MB of "%s" on one line are refused without reading to the end',
+  async piece => {
+    const parse = (bytes: number) => countWork(() => parseClusterFile(piece.repeat(bytes / piece.length)))
 
-  expect(answer).toMatchObject({ findings: [{ says: expect.stringContaining('too much for a cluster file') }] })
-  expect(seconds).toBeLessThan(3)
-})
+    const { result: answer, steps } = await parse(4e6)
+
+    expect(answer).toMatchObject({ findings: [{ says: expect.stringContaining('too much for a cluster file') }] })
+    expect(steps / (await parse(2e6)).steps).toBeLessThan(1.1)
+  },
+)
 
 test('too many masters are one finding, whatever else is wrong with each', () => {
   const text = `${head}masters:\n${lines(5000, () => '  - {}\n')}`

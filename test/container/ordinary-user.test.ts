@@ -1,8 +1,10 @@
 // `bin/demo` of an ordinary user where namespaces are refused.
+
 import { spawnSync } from 'node:child_process'
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { hangLimitMs } from '../hang-limit.ts'
 import { repository } from '../lab/paths.ts'
 import { scratch } from '../scratch.ts'
 
@@ -23,7 +25,7 @@ test('an ordinary user is told at once that the light lab can’t run', () => {
     cwd: '/',
     env: { PATH: `${folder}:/usr/bin:/bin` },
     encoding: 'utf8',
-    timeout: 20_000,
+    timeout: hangLimitMs,
     ...(process.getuid?.() === 0 ? { uid: nobody, gid: nobody } : {}),
   })
 

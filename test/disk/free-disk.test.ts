@@ -1,10 +1,11 @@
 // The disk of a real folder that looks like a node: what is found there, what is deleted, and what never is.
 // @module-tag slow
-import { spawn, spawnSync } from 'node:child_process'
+
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { freeDisk } from '../../src/disk/free-disk.ts'
 import { diskHistory, fullIn, recordFreeSpace } from '../../src/disk/growth.ts'
 import { nodeDiskScriptFor, readNodeDisks } from '../../src/disk/node-disks.ts'
@@ -106,7 +107,7 @@ test('what nothing uses is planned and deleted, also if the script is killed aft
 
   expect(kills).toBeGreaterThan(10)
   expect(onDisk(node)).toEqual(inUse)
-}, 240_000)
+})
 
 function killed(error: unknown): undefined {
   expect(error).toHaveProperty('message', expect.stringMatching(/^a1: (exit 255|.*Killed)/))
@@ -173,10 +174,10 @@ test('no process keeps root from deleting by a lock, or by a name that it mentio
   const { world, actions } = await planned(node)
   const { dcos } = node.places
   const env = { PATH: process.env.PATH, SEEN: '/.dcosctl-deleted/x' }
-  const lock = (then: string) => ['-c', `exec 9<"$1"; flock -n 9 && ${then}`, 'sh', `${dcos}/packages`]
-  const holder = spawn('sh', lock('exec sleep 600'), { env, stdio: 'ignore' })
+  const holds = 'exec 9<"$1"; flock 9 && echo locked && exec cat'
+  const holder = spawn('sh', ['-c', holds, 'sh', `${dcos}/packages`], { env })
   onTestFinished(() => void holder.kill())
-  await vi.waitFor(() => expect(spawnSync('sh', lock('true')).status).toBe(1))
+  await once(holder.stdout, 'data')
 
   expect(await perform(world, actions.get('packages'))).toMatch(/^deleted 2, /)
 })

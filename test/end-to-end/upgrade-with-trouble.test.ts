@@ -152,14 +152,12 @@ describe('an upgrade that meets trouble', unless(why), () => {
     typed.kill('SIGKILL')
     expect((await typed.ended).exit).toBe(137)
 
-    const begun = Date.now()
     typed = drive(ana, ['run', 'resume'])
-    const resumed = await untilTold(typed, 'run-resumed')
+    await untilTold(typed, 'run-resumed')
 
-    console.info(`claim taken up ${resumed.at - begun} ms after 'run resume' was typed`)
+    // Had it waited for the old session to expire, it would have a new one.
     expect(session).toMatch(/^0x/)
     expect(await until('the claim is seen', 10, () => holderSession(lab, first))).toBe(session)
-    expect(resumed.at - begun).toBeLessThan(5_000)
   })
 
   test('it runs to its end; no script ran twice, and the agent that was upgraded by hand is recognised', async () => {

@@ -1,7 +1,9 @@
 // Lanes: one at a time by rank, canaries, soak, the window, the budget; and what a resume does with them.
 // @module-tag slow
+
 import { expect, test } from 'vitest'
 import { execute } from '../../src/engine/engine.ts'
+import { countWork } from '../count-work.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { plan, rolling, serves, stage, upgrade, upgradeOf } from './plans.ts'
 import { type Disk, Workstation } from './workstation.ts'
@@ -144,13 +146,20 @@ test('a held node is not begun, and keeps the rolling from being finished', asyn
   expect(cluster.upgrades).toEqual(['m2'])
 })
 
-test('ten thousand agents are rolled in seconds', async () => {
-  const nodes = agents(10_000)
+async function rollAgents(count: number): Promise<void> {
+  const nodes = agents(count)
   const cluster = new FakeCluster(nodes, 100)
   cluster.goesDown = () => {} // asking ten thousand nodes before each of them is the fake's cost, not the engine's
 
   const outcome = await new Workstation(cluster).execute(agentsPlan(nodes, { atMost: 100, canaries: 1, soak: 60 }))
 
   expect(outcome).toEqual({ run: 'finished' })
-  expect(cluster.upgrades).toHaveLength(10_000)
-}, 30_000)
+  expect(cluster.upgrades).toHaveLength(count)
+}
+
+test('ten thousand agents are rolled with little more work for each than a thousand', async () => {
+  const few = await countWork(() => rollAgents(1000))
+  const many = await countWork(() => rollAgents(10_000))
+
+  expect(many.steps / few.steps).toBeLessThan(15)
+})

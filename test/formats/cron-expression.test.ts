@@ -63,7 +63,7 @@ test.each([
 
 const name = 'systemd names the same next times for the translation as cron reckons'
 
-test(name, { timeout: 60_000, ...unless(notInstalled(['systemd-analyze'])) }, () => {
+test(name, unless(notInstalled(['systemd-analyze'])), () => {
   const base = new Date('2026-11-27T10:17:00Z')
   fc.assert(
     fc.property(expressions, text => {

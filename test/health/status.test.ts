@@ -141,7 +141,7 @@ test('while a login hangs, the others are shown, and that master has not answere
   const { whole, soFar } = oneLook({ ...world, hosts: { ...world.hosts, host } }, now)
 
   await expect
-    .poll(async () => statusPage(await soFar(), now), { timeout: 20_000 })
+    .poll(async () => statusPage(await soFar(), now))
     .toMatch(/^m2 has not answered yet\..*\nm3 +\S+ +2\.1\.1/s)
   login.resolve()
 

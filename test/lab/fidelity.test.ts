@@ -204,14 +204,16 @@ describe('simulated services on loopback', unless(reason), () => {
 
   test('the metrics are answered twice a second, GET_METRICS at once', async () => {
     const host = cluster.address(await leaderNow())
-    await snapshotOf(host)
     const since = performance.now()
-    await snapshotOf(host)
-    await snapshotOf(host)
-    expect(performance.now() - since).toBeGreaterThan(800)
-    const then = performance.now()
+    let answered = 0
+    const queued = Array.from({ length: 16 }, () => snapshotOf(host).then(() => answered++))
+    await Promise.race(queued)
+
     await metricsOf(host)
-    expect(performance.now() - then).toBeLessThan(400)
+
+    expect(answered).toBeLessThan(queued.length)
+    await Promise.all(queued)
+    expect(performance.now() - since).toBeGreaterThan((queued.length - 1) * 450)
   })
 
   test('an agent that is gone is disconnected at once, then unreachable in the registry, and comes back under its id', async () => {

@@ -1,8 +1,11 @@
 // The screen of a run, on a terminal that keeps what it would show.
 // @module-tag slow
+
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { TimedEvent } from '../../src/engine/events.ts'
 import { screenRenderer } from '../../src/output/screen-renderer.ts'
+import { countWork } from '../count-work.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import { type FakeTerminal, fakeTerminal } from './fake-terminal.ts'
 import {
   agentEnds,
@@ -44,7 +47,7 @@ const shown = (terminal: FakeTerminal): string => `${terminal.lines().join('\n')
 
 /** What stands there once it holds `text`. The spinner turns, so it is shown as one sign. */
 async function frameWith(terminal: FakeTerminal, text: string): Promise<string> {
-  await vi.waitFor(() => expect(shown(terminal)).toContain(text), { timeout: 5000, interval: 20 })
+  await vi.waitFor(() => expect(shown(terminal)).toContain(text), { timeout: hangLimitMs, interval: 20 })
   return shown(terminal).replaceAll(/[⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏]/g, '*')
 }
 
@@ -134,7 +137,7 @@ test('no line is wider than a terminal of 40 columns, and a resize leaves one wh
 
   terminal.resize(40, 24)
 
-  await vi.waitFor(() => expect(Math.max(...terminal.lines().map(({ length }) => length))).toBeLessThanOrEqual(40))
+  await expect.poll(() => Math.max(...terminal.lines().map(({ length }) => length))).toBeLessThanOrEqual(40)
   expect(terminal.lines().filter(line => line.startsWith('Upgrade orchard'))).toHaveLength(1)
   await renderer.close()
 })
@@ -167,7 +170,7 @@ test('nothing is written for a run that never began', async () => {
   expect(terminal.written).toEqual([])
 })
 
-test('of 10,000 lanes, 60,000 events are told in 2 s of processor time, and a frame stays below 40 lines', async () => {
+test('of 10,000 lanes, 60,000 events are told in a few steps each, and a frame stays below 40 lines', async () => {
   const it = recorder(planOf(10_000, 2000))
   it.start()
   for (const chapter of [preflight, takeBackup, masters]) chapter(it)
@@ -180,14 +183,12 @@ test('of 10,000 lanes, 60,000 events are told in 2 s of processor time, and a fr
   for (let node = 8001; node <= 8100; node++) stopAgent(it, `a${node}`)
   expect(it.told.length).toBeGreaterThan(60_000)
   const terminal = fakeTerminal(80, 200)
-  const before = process.cpuUsage()
 
-  const renderer = screenOf(terminal, it.now, it.told)
-  const { user } = process.cpuUsage(before)
+  const { result: renderer, steps } = await countWork(() => screenOf(terminal, it.now, it.told))
   expect(terminal.written).toEqual([]) // telling draws nothing; frames have their own time
 
   await frameWith(terminal, 'more in progress')
-  expect(user / 1e6).toBeLessThan(2)
+  expect(steps / it.told.length).toBeLessThan(100)
   expect(terminal.lines().length).toBeLessThan(40)
   expect(shown(terminal)).toContain('Agents: 8000 of 10000 done, 1800 in progress, 100 failed')
   await renderer.close()

@@ -1,6 +1,6 @@
 // Writing to somebody who leaves.
 import { Writable } from 'node:stream'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { writeTo } from '../../src/output/write-to.ts'
 
 test('a reader who leaves ends the writing, not the process', async () => {
@@ -16,7 +16,7 @@ test('a reader who leaves ends the writing, not the process', async () => {
 
   write('read')
   write('not read')
-  await vi.waitFor(() => expect(pipe.errored).not.toBeNull())
+  await expect.poll(() => pipe.errored).not.toBeNull()
   write('not tried')
 
   expect(tried).toEqual(['read', 'not read'])

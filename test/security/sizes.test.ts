@@ -4,8 +4,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { Script } from 'node:vm'
 import { pack } from 'tar-stream'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { parseDefinitions } from '../../src/apps/files.ts'
 import { noExceptions } from '../../src/apps/lint/exceptions.ts'
 import { lint } from '../../src/apps/lint/lint.ts'
@@ -22,7 +23,9 @@ import { directoryStore } from '../../src/store/directory.ts'
 import { openObject } from '../../src/store/open-object.ts'
 import { parseSrvr } from '../../src/zookeeper/session/four-letter.ts'
 import { readZnodes } from '../../src/zookeeper/walk/read-znodes.ts'
+import { countWork } from '../count-work.ts'
 import { fakeWorld } from '../fake-world.ts'
+import { hangLimitMs, runWithinHangLimit } from '../hang-limit.ts'
 import { recordedSettings } from '../marathon/recordings.ts'
 import { scratch } from '../scratch.ts'
 import { contentOf } from '../store/content-of.ts'
@@ -131,40 +134,39 @@ test('the output of a step that has no line ends is said in parts', async () => 
   expect(Math.max(...said)).toBeLessThan(MiB / 10)
 })
 
-const blanks = ' '.repeat(MiB / 2)
+/** An expression that tries each start among these takes hours. */
+const blanks = ' '.repeat(8 * MiB)
 
 test.each<[what: string, read: () => unknown]>([
   ['an error', () => because(new Error(`a${blanks}b`))],
   ['an ending', () => refused(`a${blanks}b`)],
   ['an error output', () => endOfOutput(`a${blanks}b`)],
   ["ZooKeeper's answer", () => parseSrvr(`Zookeeper version: 3.4.14${blanks}b\nZxid: 0x1\nMode: leader\n`)],
-])('half a megabyte of blanks in %s takes no time', (_, read) => {
-  const before = process.cpuUsage()
-  read()
-  expect(process.cpuUsage(before).user / 1e6).toBeLessThan(2)
+])('megabytes of blanks in %s stop nobody', (_, read) => {
+  expect(() => runWithinHangLimit(read)).not.toThrow()
 })
 
 test.each<[what: string, apps: readonly object[]]>([
   ['patterns', [...'bcdefghijk'].map(end => ({ constraints: [['hostname', 'LIKE', `(a|a)*${end}`]] }))],
-  ['a command', [{ healthChecks: [{ protocol: 'COMMAND', command: { value: `echo${' '.repeat(MiB)};` } }] }]],
+  ['a command', [{ healthChecks: [{ protocol: 'COMMAND', command: { value: `echo${blanks};` } }] }]],
   ['the name of a field', [{ [`x${'y'.repeat(4 * MiB)}`]: 1 }]],
-])('%s of an app can’t stop `apps lint`', (_, apps) => {
+])('%s of an app can’t stop `apps lint`', async (_, apps) => {
   const located = parseDefinitions('apps.json', JSON.stringify(apps.map(app => ({ id: '/a', cmd: 'a', ...app }))))
   const amounts = { cpus: 1, mem: 1, disk: 1, gpus: 1 }
   const agents: readonly AgentOffers[] = [{ hostname: 'a'.repeat(60), attributes: {}, resources: [['*', amounts]] }]
   if ('mistakes' in located) throw new Error('this is JSON')
-  const before = process.cpuUsage()
+  const cluster = { agents, apps: [], groups: [], settings: { ...recordedSettings, newGroupsEnforceRole: false } }
+  // Each pattern runs as a script, with a time limit of its own.
+  const patterns = vi.spyOn(Script.prototype, 'runInContext')
+  onTestFinished(() => patterns.mockRestore())
 
-  expect(
-    lint({ file: 'apps.json', ...located }, noExceptions, {
-      agents,
-      apps: [],
-      groups: [],
-      settings: { ...recordedSettings, newGroupsEnforceRole: false },
-    }).workloads,
-  ).toBe(apps.length)
+  const { result, steps } = await countWork(() =>
+    runWithinHangLimit(() => lint({ file: 'apps.json', ...located }, noExceptions, cluster)),
+  )
 
-  expect(process.cpuUsage(before).user / 1e6).toBeLessThan(5)
+  expect(result.workloads).toBe(apps.length)
+  expect(steps).toBeLessThan(1_000_000)
+  expect(patterns.mock.calls.filter(([, options]) => options?.timeout !== hangLimitMs).length).toBeLessThanOrEqual(5)
 })
 
 test('a file of millions of comments is read like any other', () => {

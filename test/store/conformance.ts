@@ -228,7 +228,7 @@ export function keepsThePromisesOfAStore(
       expect(Math.abs((listed?.modified.getTime() ?? 0) - before)).toBeLessThan(60_000)
     })
 
-    test(`lists and removes ${many} keys`, { timeout: 60_000 }, async () => {
+    test(`lists and removes ${many} keys`, async () => {
       const store = await open()
       const all = Array.from({ length: many }, (_, index) => `many/${String(index).padStart(4, '0')}`)
       for (let from = 0; from < all.length; from += 50) {

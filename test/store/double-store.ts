@@ -1,14 +1,16 @@
 // A store in a bucket of an S3 double of its own, with patience cut to what a double needs.
+
 import { onTestFinished } from 'vitest'
 import type { S3Patience } from '../../src/store/s3-retry.ts'
 import type { Store } from '../../src/store/store.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import { openStore, type StoreAddress } from './open-store.ts'
 import { type S3Double, type S3DoubleOptions, startS3Double } from './s3-double/s3-double.ts'
 
 export const shortPatience: S3Patience = {
-  connectWithin: 5000,
-  idleWithin: 5000,
-  answerWithin: 20_000,
+  connectWithin: hangLimitMs,
+  idleWithin: hangLimitMs,
+  answerWithin: hangLimitMs,
   attempts: 4,
   firstPause: 8,
   firstPauseWhenBusy: 16,

@@ -1,8 +1,10 @@
 // Logs that are passed on hold no credentials.
+
 import { expect, test } from 'vitest'
 import { knownSecrets } from '../../src/support/known-secrets.ts'
 import { withoutSecrets } from '../../src/support/without-secrets.ts'
 import { fakeWorld } from '../fake-world.ts'
+import { runWithinHangLimit } from '../hang-limit.ts'
 
 const clean = (text: string) => withoutSecrets(text, []).text
 
@@ -81,8 +83,9 @@ test.each([
   ', cmd="',
   '(cmd="\n',
   '?sig=',
-])('a log that repeats %s takes no time', word => {
-  const before = process.cpuUsage()
-  clean(word.repeat(500_000 / word.length))
-  expect(process.cpuUsage(before).user / 1e6).toBeLessThan(5)
+])('a log that repeats %s stops nobody', word => {
+  // An expression that tries each repetition as a start takes hours for this.
+  const log = word.repeat(4_000_000 / word.length)
+
+  expect(() => runWithinHangLimit(() => clean(log))).not.toThrow()
 })

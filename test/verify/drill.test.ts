@@ -32,7 +32,7 @@ async function opened(name: string): Promise<ZookeeperOpened> {
 
 test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
   'a server on the files of %s serves what was decoded',
-  { timeout: 90_000, ...unless(ensembleUnavailable) },
+  unless(ensembleUnavailable),
   async name => {
     const backup = await opened(name)
 
@@ -44,10 +44,7 @@ test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
   },
 )
 
-test('a server that serves something else is told apart, znode by znode', {
-  timeout: 90_000,
-  ...unless(ensembleUnavailable),
-}, async () => {
+test('a server that serves something else is told apart, znode by znode', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-small')
   const place = await drillHere(backup.files, undefined)
   const server = await place.start({ port: someFreePort(), heapMb: 128 })
@@ -75,10 +72,7 @@ test('a server that serves something else is told apart, znode by znode', {
   expect(compared.znodes).toBe(state.totals.znodes)
 })
 
-test('others on the machine read no more from it than from the ensemble', {
-  timeout: 90_000,
-  ...unless(ensembleUnavailable),
-}, async () => {
+test('others on the machine read no more from it than from the ensemble', unless(ensembleUnavailable), async () => {
   const backup = await opened('3.4.14-quirks')
   const place = await drillHere(backup.files, undefined)
   const server = await place.start({ port: someFreePort(), heapMb: 128 })

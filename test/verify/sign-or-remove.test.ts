@@ -43,4 +43,4 @@ test('a backup from before there were signatures is verified, signed, and remove
   })
   expect(await dcosctl(...remove, '--confirm', 'orchard')).toMatchObject({ exit: 0 })
   expect(readdirSync(directory)).toEqual([])
-}, 300_000)
+})

@@ -1,4 +1,5 @@
 // Real ZooKeeper servers for tests: an ensemble on 127.0.0.1, started in about a second, faults by name, stopped by pid.
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { connect, createServer, type Socket } from 'node:net'
@@ -6,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { setTimeout as pause } from 'node:timers/promises'
+import { hangLimitMs } from '../hang-limit.ts'
 import { notInstalled } from '../needs.ts'
 
 const jars = ['zookeeper', 'slf4j-log4j12', 'log4j-1.2', 'servlet-api'].map(name => `/usr/share/java/${name}.jar`)
@@ -43,12 +45,15 @@ export interface Ensemble {
 
 export interface EnsembleOptions {
   readonly members: number
-  /** Milliseconds; sessions may last 2 to 20 of them. */
+  /** Milliseconds; sessions last at least 2 of them. */
   readonly tickTime: number
+  /** Default: 20 ticks. */
+  readonly maxSessionTimeoutMs?: number
 }
 
 /** Starts an ensemble in a folder of its own and waits until it serves. Never asks the disk to sync: for tests only. */
-export async function startEnsemble({ members, tickTime }: EnsembleOptions): Promise<Ensemble> {
+export async function startEnsemble(options: EnsembleOptions): Promise<Ensemble> {
+  const { members, tickTime, maxSessionTimeoutMs = 20 * tickTime } = options
   const folder = await mkdtemp(join(tmpdir(), 'dcosctl-zookeeper-'))
   const ports = await freePorts(members * 3)
   const at = (index: number) => {
@@ -68,6 +73,7 @@ export async function startEnsemble({ members, tickTime }: EnsembleOptions): Pro
       const config = join(dataDir, 'zoo.cfg')
       const lines = [
         `tickTime=${tickTime}`,
+        `maxSessionTimeout=${maxSessionTimeoutMs}`,
         'initLimit=20',
         'syncLimit=5',
         `dataDir=${dataDir}`,
@@ -85,7 +91,7 @@ export async function startEnsemble({ members, tickTime }: EnsembleOptions): Pro
     members: all,
     mode,
     async serving(count = members) {
-      const seconds = 50
+      const seconds = hangLimitMs / 1000
       const end = performance.now() + seconds * 1000
       for (;;) {
         const modes = await Promise.all(all.map(mode))

@@ -1,17 +1,18 @@
 // Waiting for a condition, with an end, for tests.
-import { setTimeout as pause } from 'node:timers/promises'
 
-/** Looks again and again until the answer is neither undefined nor false, and answers it; fails after so many milliseconds. */
+import { setTimeout as pause } from 'node:timers/promises'
+import { hangLimitMs } from '../hang-limit.ts'
+
+/** Looks again and again until the answer is neither undefined nor false, and answers it. */
 export async function until<T>(
   what: string,
-  milliseconds: number,
   look: () => T | undefined | false | Promise<T | undefined | false>,
 ): Promise<T> {
-  const end = performance.now() + milliseconds
+  const end = performance.now() + hangLimitMs
   for (;;) {
     const seen = await look()
     if (seen !== undefined && seen !== false) return seen
-    if (performance.now() > end) throw new Error(`waited ${milliseconds} ms and it did not happen: ${what}`)
+    if (performance.now() > end) throw new Error(`this did not happen: ${what}`)
     await pause(10)
   }
 }

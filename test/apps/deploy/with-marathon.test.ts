@@ -77,7 +77,7 @@ test('everything that Marathon accepts is deployed, and then there is nothing to
   }
 
   expect(failed.toSorted()).toEqual(exceptionsOf('apply'))
-}, 120_000)
+})
 
 test('groups come before those that depend on them, also by a relative id and through an app that stays', async () => {
   const { plan, apply } = cluster()

@@ -41,7 +41,7 @@ test('blue-green ends in the new version under the same id, and stops no instanc
   expect((await planFor(cluster)).notes[0]).toBe('There is nothing to do.')
 })
 
-test('killed anywhere and resumed, it ends the same', { timeout: 180_000 }, async () => {
+test('killed anywhere and resumed, it ends the same', async () => {
   const { points } = await uninterrupted()
   expect(points).toBeGreaterThan(15)
 

@@ -1,4 +1,5 @@
 // Runs the hot copy script on local folders.
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,6 +11,7 @@ import { extract } from 'tar-stream'
 import { onTestFinished } from 'vitest'
 import type { LogVerdict } from '../../../src/formats/replicated-log/archive.ts'
 import { logCopyScript } from '../../../src/formats/replicated-log/hot-copy.ts'
+import { hangLimitMs } from '../../hang-limit.ts'
 import { temporaryFolder } from './folders.ts'
 import { MesosReplica, openLevel, registry } from './mesos-writer.ts'
 
@@ -66,9 +68,9 @@ export async function unpack(tar: Buffer, into: string): Promise<void> {
 }
 
 export async function until(condition: () => boolean, what: string): Promise<void> {
-  const deadline = performance.now() + 10_000
+  const deadline = performance.now() + hangLimitMs
   while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`waited 10 s for this: ${what}`)
+    if (performance.now() > deadline) throw new Error(`this did not happen: ${what}`)
     await pause(2)
   }
 }

@@ -10,6 +10,7 @@ import { STAGING_PREFIX } from '../../../src/formats/zookeeper/hot-copy.ts'
 import { inspect } from '../../../src/formats/zookeeper/inspect.ts'
 import { openFiles } from '../../../src/formats/zookeeper/open-files.ts'
 import { momentsOf } from '../../../src/formats/zookeeper/time-to-zxid.ts'
+import { hangLimitMs } from '../../hang-limit.ts'
 import { fixturesFolder, truth } from './fixtures.ts'
 import { printed } from './printed.ts'
 import { hotCopy, inPieces, scratch, start, unpackedFixture } from './run-hot-copy.ts'
@@ -149,9 +150,15 @@ test('data behind megabytes of zeros is shipped', async () => {
 test('a folder that a killed copy left is removed by the next one, that of a running copy is not', async () => {
   const root = unpackedFixture('3.4.14-small')
   const running = start(root, 'ask')
-  await vi.waitUntil(() => staging(root).length === 1 && existsSync(join(root, staging(root)[0] ?? '', 'owner')))
+  await vi.waitUntil(
+    () => staging(root).length === 1 && existsSync(join(root, staging(root)[0] ?? '', 'owner')),
+    hangLimitMs,
+  )
   const killed = start(root, 'ask')
-  await vi.waitUntil(() => existsSync(join(root, `${STAGING_PREFIX}${killed.pid}`, 'zookeeper/snapshot/version-2')))
+  await vi.waitUntil(
+    () => existsSync(join(root, `${STAGING_PREFIX}${killed.pid}`, 'zookeeper/snapshot/version-2')),
+    hangLimitMs,
+  )
   killed.kill('SIGKILL')
   await new Promise(resolve => killed.on('close', resolve))
   expect(staging(root)).toHaveLength(2)
@@ -171,7 +178,7 @@ test.each(['SIGTERM', 'SIGINT', 'SIGHUP'] as const)('%s leaves no folder behind'
   const root = unpackedFixture('3.4.14-small')
   const script = start(root, 'ask')
   script.stderr?.resume()
-  await vi.waitUntil(() => staging(root).length === 1)
+  await vi.waitUntil(() => staging(root).length === 1, hangLimitMs)
   script.kill(signal)
   script.stdin?.end()
   await new Promise(resolve => script.on('close', resolve))

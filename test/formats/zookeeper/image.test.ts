@@ -143,33 +143,34 @@ test('any znodes come back from what was written as they were', async () => {
   )
 })
 
-test('a real ZooKeeper 3.8 serves the image: to a client nothing differs, and names in sequence go on', {
-  timeout: 60_000,
-  ...unless(ensembleUnavailable),
-}, async () => {
-  const root = scratch()
-  const image = await imageOf(await openFiles(fixture('3.8.0-stopped')))
-  mkdirSync(join(root, 'snapshot/version-2'), { recursive: true })
-  writeFileSync(join(root, 'snapshot/version-2', imageName(epoch)), image)
-  const { znodes } = await treeOf(image)
-  // Some znodes may only be read by others.
-  const server = await startZookeeper(root, ['-Dzookeeper.skipACL=yes', '-Dzookeeper.extendedTypesEnabled=true'])
-  onTestFinished(() => server.stop())
-  const pipe = await openBatchClient({ dial: [dialOf(server.port)], timeoutMs: 10_000 })
-  onTestFinished(() => pipe.close())
-  const served: string[] = []
+test(
+  'a real ZooKeeper 3.8 serves the image: to a client nothing differs, and names in sequence go on',
+  unless(ensembleUnavailable),
+  async () => {
+    const root = scratch()
+    const image = await imageOf(await openFiles(fixture('3.8.0-stopped')))
+    mkdirSync(join(root, 'snapshot/version-2'), { recursive: true })
+    writeFileSync(join(root, 'snapshot/version-2', imageName(epoch)), image)
+    const { znodes } = await treeOf(image)
+    // Some znodes may only be read by others.
+    const server = await startZookeeper(root, ['-Dzookeeper.skipACL=yes', '-Dzookeeper.extendedTypesEnabled=true'])
+    onTestFinished(() => server.stop())
+    const pipe = await openBatchClient({ dial: [dialOf(server.port)], timeoutMs: 10_000 })
+    onTestFinished(() => pipe.close())
+    const served: string[] = []
 
-  await walkZnodes(pipe, '/', {
-    wanted: path => !path.startsWith('/zookeeper'),
-    onZnode: each => served.push(line(each.path === '/' ? '' : each.path, servedZnode(each))),
-  })
-  const next = await create(pipe, '/ext/next-', null, sequential)
+    await walkZnodes(pipe, '/', {
+      wanted: path => !path.startsWith('/zookeeper'),
+      onZnode: each => served.push(line(each.path === '/' ? '' : each.path, servedZnode(each))),
+    })
+    const next = await create(pipe, '/ext/next-', null, sequential)
 
-  const shown = [...znodes].filter(([key]) => !key.startsWith('/zookeeper'))
-  expect(served.sort()).toEqual(shown.map(([key, znode]) => line(key, znode)).sort())
-  const { cversion = 0 } = znodes.get('/ext') ?? {}
-  expect(next).toBe(`/ext/next-${String(cversion).padStart(10, '0')}`)
-})
+    const shown = [...znodes].filter(([key]) => !key.startsWith('/zookeeper'))
+    expect(served.sort()).toEqual(shown.map(([key, znode]) => line(key, znode)).sort())
+    const { cversion = 0 } = znodes.get('/ext') ?? {}
+    expect(next).toBe(`/ext/next-${String(cversion).padStart(10, '0')}`)
+  },
+)
 
 const sequential = 2
 

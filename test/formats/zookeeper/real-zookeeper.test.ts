@@ -13,6 +13,7 @@ import { znodeLine } from '../../../src/formats/zookeeper/print-tree.ts'
 import { applyTransaction } from '../../../src/formats/zookeeper/replay.ts'
 import { newTree, type Znode } from '../../../src/formats/zookeeper/tree.ts'
 import { openBatchClient } from '../../../src/zookeeper/batch/client.ts'
+import { hangLimitMs } from '../../hang-limit.ts'
 import { unless } from '../../needs.ts'
 import { create } from '../../restore/subtree/real-tree.ts'
 import { dialLoopback, ensembleUnavailable } from '../../zookeeper/ensemble.ts'
@@ -22,10 +23,7 @@ import { hotCopy, inPieces, scratch } from './run-hot-copy.ts'
 
 const COPIES = 10
 
-test('ten hot copies of a real ZooKeeper under writes are exact', {
-  timeout: 300_000,
-  ...unless(ensembleUnavailable),
-}, async () => {
+test('ten hot copies of a real ZooKeeper under writes are exact', unless(ensembleUnavailable), async () => {
   const root = scratch()
   const server = await startZookeeper(root)
   const writers = [new Writer(server.port), new Writer(server.port)]
@@ -34,7 +32,7 @@ test('ten hot copies of a real ZooKeeper under writes are exact', {
     for (let copy = 0; copy < COPIES; copy++) {
       const answered = () => writers.reduce((sum, writer) => sum + writer.answered, 0)
       const before = answered()
-      await vi.waitUntil(() => answered() > before + 400, { timeout: 30_000 })
+      await vi.waitUntil(() => answered() > before + 400, { timeout: hangLimitMs })
       let fuzzEnd = 0n
       const { exit, archive, stderr } = await hotCopy(root, async () => {
         fuzzEnd = await reportedZxid(server.port)
@@ -81,10 +79,7 @@ const lines = (znodes: Iterable<[string, Znode]>): string =>
 
 test.each(['US-ASCII', 'ISO-8859-1'])(
   'a healthy server whose locale is not UTF-8 (%s) is believed, whatever its znodes are called',
-  {
-    timeout: 60_000,
-    ...unless(ensembleUnavailable),
-  },
+  unless(ensembleUnavailable),
   async encoding => {
     const root = scratch()
     const server = await startZookeeper(root, [`-Dfile.encoding=${encoding}`])

@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer, connect as dial, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { vi } from 'vitest'
+import { hangLimitMs } from '../../hang-limit.ts'
 
 const JAR = '/usr/share/java/zookeeper.jar'
 const JAVA = '/usr/bin/java'
@@ -68,7 +69,10 @@ async function startOn(port: number, root: string, jvm: readonly string[]): Prom
         () => true,
         () => false,
       )
-    await vi.waitUntil(async () => server.exitCode !== null || (await answers()), { timeout: 30_000, interval: 100 })
+    await vi.waitUntil(async () => server.exitCode !== null || (await answers()), {
+      timeout: hangLimitMs,
+      interval: 100,
+    })
   } catch (error) {
     await stopped(server)
     throw error

@@ -174,7 +174,7 @@ describe('a taker that is killed', () => {
     expect(refused.next).toContain('if that run is gone, release its lock:  dcosctl run abandon r1 --lost --reason …')
     expect(released).toBe(true)
     expect(['m1', 'm2', 'm3'].map(master => masters.claimOn(master))).toEqual([undefined, undefined, undefined])
-  }, 20_000)
+  })
 
   test.each([4, 5])('after a majority had it (%i changes) is a run that has the cluster', async changes => {
     const masters = mastersOnDisk()

@@ -13,7 +13,7 @@ const dial = ports.map(port => ({
     return socket
   },
 }))
-const session = await openSession({ dial, timeoutMs: 4000, clock: bootClock })
+const session = await openSession({ dial, timeoutMs: 12_000, clock: bootClock })
 const who = { user: 'ana', host: 'laptop-a', pid: process.pid }
 const { hold } = await takeClaim({
   session,

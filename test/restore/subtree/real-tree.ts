@@ -33,7 +33,7 @@ export function realServer(): { readonly member: EnsembleMember; pipe(auth?: Sec
   const pipes: BatchClient[] = []
   beforeAll(async () => {
     ensemble = await startEnsemble({ members: 1, tickTime: 500 })
-  }, 60_000)
+  })
   afterAll(async () => {
     for (const pipe of pipes) await pipe.close()
     await ensemble?.stop()

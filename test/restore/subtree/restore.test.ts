@@ -68,7 +68,7 @@ describe(name, unless(why), () => {
       ),
       { numRuns: 15 },
     )
-  }, 120_000)
+  })
 
   /** `/top/same`, `/top/other` (backed up with other data) and `/top/extra/deep` (not backed up) are there; `/top/gone` is not. */
   async function changedTree(pipe: BatchClient) {
@@ -272,7 +272,7 @@ describe(name, unless(why), () => {
     }
 
     expect(requests).toBeGreaterThan(20)
-  }, 60_000)
+  })
 
   test('cut off behind any request while what is above it was missing, too, every ACL is the right one in the end', async () => {
     const pipe = await server.pipe(user)
@@ -305,7 +305,7 @@ describe(name, unless(why), () => {
         '/a/b/c': [mine],
       })
     }
-  }, 60_000)
+  })
 
   test('who writes between the comparison and the change is not written over: it is compared again', async () => {
     const pipe = await server.pipe()

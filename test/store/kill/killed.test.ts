@@ -12,7 +12,7 @@ describe.each([
 ] as const)('in %s', (_, medium) => {
   test.each(['take', 'remove'] as const)(
     'killed while it is to %s a backup, nothing that was there is harmed, nothing half is visible, and the next run goes on',
-    { timeout: 120_000 },
+
     async what => {
       const moments = await medium.moments(what)
       expect(moments.length).toBeGreaterThan(10)

@@ -1,8 +1,10 @@
 // Four-letter words: what real servers print is read, and what is no such answer is named.
+
 import { connect, createServer, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
 import { askSrvr, NotServing, parseSrvr } from '../../../src/zookeeper/session/four-letter.ts'
+import { hangLimitMs } from '../../hang-limit.ts'
 
 const servers: Server[] = []
 afterEach(() => {
@@ -53,22 +55,22 @@ test('an answer is read to its end, in pieces', async () => {
     socket.write(`${word}: it said\n`)
     setImmediate(() => socket.end(srvr))
   })
-  expect(await askSrvr(line, 2000)).toEqual(parseSrvr(srvr))
+  expect(await askSrvr(line, hangLimitMs)).toEqual(parseSrvr(srvr))
 })
 
 test('a server without a quorum is told from one that is down', async () => {
   const line = await lineTo((_, socket) => socket.end('This ZooKeeper instance is not currently serving requests\n'))
-  await expect(askSrvr(line, 2000)).rejects.toThrow(NotServing)
+  await expect(askSrvr(line, hangLimitMs)).rejects.toThrow(NotServing)
 })
 
 test('a server that may not answer is named as such', async () => {
   const line = await lineTo((_, socket) => socket.end('srvr is not executed because it is not in the whitelist.\n'))
-  await expect(askSrvr(line, 2000)).rejects.toThrow(/not in its whitelist/)
+  await expect(askSrvr(line, hangLimitMs)).rejects.toThrow(/not in its whitelist/)
 })
 
 test('a silent server, an endless one and one that hangs up each end in an error', async () => {
   await expect(askSrvr(await lineTo(() => {}), 100)).rejects.toThrow(/no whole answer within 100 ms/)
-  await expect(askSrvr(await lineTo((_, socket) => socket.end()), 2000)).rejects.toThrow(/without an answer/)
+  await expect(askSrvr(await lineTo((_, socket) => socket.end()), hangLimitMs)).rejects.toThrow(/without an answer/)
   const endless = await lineTo((_, socket) => socket.write(Buffer.alloc(3 * 1024 * 1024, 'x')))
-  await expect(askSrvr(endless, 5000)).rejects.toThrow(/longer than/)
+  await expect(askSrvr(endless, hangLimitMs)).rejects.toThrow(/longer than/)
 })

@@ -1,15 +1,26 @@
 // Servers that are silent, talk nonsense or leave in the middle: each is left for the next one, and all is said in the error.
 // @module-tag slow
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { afterEach, expect, test } from 'vitest'
-import { bootClock } from '../../../src/zookeeper/session/clock.ts'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { SessionState } from '../../../src/zookeeper/session/connection.ts'
 import { ConnectionLost, NoServer, SessionExpired } from '../../../src/zookeeper/session/errors.ts'
 import { openSession, type Session } from '../../../src/zookeeper/session/session.ts'
 import { thrownBy, until } from '../until.ts'
 
-/** Long enough for a machine that has much else to do. */
 const timeoutMs = 3000
+
+// Time passes only when a test says so. Sockets are real.
+const clock = { monotonic: () => Date.now() }
+beforeEach(
+  () => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date'] }),
+)
+
+/** Returns the milliseconds that had to pass. */
+async function advanceUntil(isDone: () => boolean): Promise<number> {
+  let elapsedMs = 0
+  for (; !isDone() && elapsedMs < 2 * timeoutMs; elapsedMs += 10) await vi.advanceTimersByTimeAsync(10)
+  return elapsedMs
+}
 
 const servers: Server[] = []
 const sessions: Session[] = []
@@ -18,6 +29,7 @@ afterEach(() => {
   for (const session of sessions.splice(0)) session.detach()
   for (const socket of sockets.splice(0)) socket.destroy()
   for (const server of servers.splice(0)) server.close()
+  vi.useRealTimers()
 })
 
 type Behaviour = (chunk: Buffer, socket: Socket, count: number) => void
@@ -35,12 +47,12 @@ async function server(name: string, behave: Behaviour) {
   if (address === null || typeof address === 'string') throw new Error('no port')
   return {
     name,
-    connect: async () => {
+    connect: vi.fn(async () => {
       const socket = connect(address.port, '127.0.0.1')
       sockets.push(socket)
       await new Promise(resolve => socket.once('connect', resolve))
       return socket
-    },
+    }),
   }
 }
 
@@ -65,34 +77,43 @@ function refuse(chunk: Buffer, socket: Socket): void {
 
 const willing: Behaviour = (chunk, socket, count) =>
   count === 0 ? socket.write(grant(timeoutMs)) : refuse(chunk, socket)
-const silent: Behaviour = () => {}
 
 async function open(dial: Parameters<typeof openSession>[0]['dial'], more: { resume?: Session['credentials'] } = {}) {
   const states: SessionState[] = []
-  const session = await openSession({ dial, timeoutMs, clock: bootClock, ...more })
+  const session = await openSession({ dial, timeoutMs, clock, ...more })
   session.listen(state => states.push(state))
   sessions.push(session)
   return { session, states }
 }
 
 test('a server that takes the connection and says nothing is left for the next one', async () => {
-  const began = performance.now()
-  const { session } = await open([await server('m1', silent), await server('m2', willing)])
-  expect(session.state).toEqual({ is: 'connected', to: 'm2' })
-  expect(performance.now() - began).toBeLessThan(timeoutMs)
+  const greeted = Promise.withResolvers<void>()
+  const m2 = await server('m2', willing)
+  const opening = open([await server('m1', () => greeted.resolve()), m2])
+  await greeted.promise
+
+  expect(await advanceUntil(() => m2.connect.mock.calls.length > 0)).toBeLessThan(timeoutMs)
+  expect((await opening).session.state).toEqual({ is: 'connected', to: 'm2' })
 })
 
 test('a dial that never comes back does not hold up the next one', async () => {
   const never = { name: 'm1', connect: () => new Promise<never>(() => {}) }
-  const { session } = await open([never, await server('m2', willing)])
-  expect(session.state).toEqual({ is: 'connected', to: 'm2' })
+  const m2 = await server('m2', willing)
+  const opening = open([never, m2])
+
+  await advanceUntil(() => m2.connect.mock.calls.length > 0)
+
+  expect((await opening).session.state).toEqual({ is: 'connected', to: 'm2' })
 })
 
 test('servers that are no ZooKeeper are named with what they said', async () => {
   const http = await server('m1', (_, socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
   const short = await server('m2', (_, socket) => socket.write(Buffer.from([0, 0, 0, 2, 1, 1])))
   const gone = await server('m3', (_, socket) => socket.end())
-  const error = await thrownBy(NoServer, open([http, short, gone]))
+  const failing = thrownBy(NoServer, open([http, short, gone]))
+  await until('all were tried', async () => (await gone.connect.mock.results[0]?.value)?.closed === true)
+  vi.advanceTimersByTime(timeoutMs)
+  const error = await failing
   expect(error.message).toMatch(/m1: .*HTTP\/1\.1 400/)
   expect(error.message).toMatch(/m2: .*did not answer the handshake/)
   expect(error.message).toMatch(/m3: closed by the server/)
@@ -154,9 +175,9 @@ test('a frame cut in two by a lost line does not spoil the next line', async () 
 test('a server that freezes after the handshake is left before the session can expire', async () => {
   const freezes: Behaviour = (_, socket, count) => void (count === 0 && socket.write(grant(timeoutMs)))
   const { session } = await open([await server('m1', freezes), await server('m2', willing)])
-  const began = performance.now()
-  await until('the next server', 2 * timeoutMs, () => session.state.is === 'connected' && session.state.to === 'm2')
-  expect(performance.now() - began).toBeLessThan(timeoutMs)
+
+  expect(await advanceUntil(() => session.state.is !== 'connected')).toBeLessThan(timeoutMs)
+  await until('the next server', () => session.state.is === 'connected' && session.state.to === 'm2')
 })
 
 test('a change that was under way when the line went is never sent again', async () => {
@@ -172,7 +193,7 @@ test('a change that was under way when the line went is never sent again', async
   const { session } = await open([await server('m1', counts(hangsUp)), await server('m2', counts(willing))])
   const error = await thrownBy(ConnectionLost, session.create('/a', Buffer.alloc(0), 'persistent'))
   expect(error.sent).toBe(true)
-  await until('the next server', 2 * timeoutMs, () => session.state.is === 'connected' && session.state.to === 'm2')
+  await until('the next server', () => session.state.is === 'connected' && session.state.to === 'm2')
   await session.exists('/')
   expect(creates).toHaveLength(1)
 })
@@ -187,9 +208,10 @@ test('a change asked for while no server is there fails as never sent', async ()
   const { session } = await open([once])
   reachable = false
   for (const socket of sockets.splice(0)) socket.destroy()
-  await until('the lost line', 2000, () => session.state.is !== 'connected')
-  const error = await thrownBy(ConnectionLost, session.multi([{ remove: '/a', version: 0 }], 50))
-  expect(error.sent).toBe(false)
+  await until('the lost line', () => session.state.is !== 'connected')
+  const failing = thrownBy(ConnectionLost, session.multi([{ remove: '/a', version: 0 }], 50))
+  await vi.advanceTimersByTimeAsync(50)
+  expect((await failing).sent).toBe(false)
 })
 
 test('a session that the server calls expired is over, for requests under way too', async () => {

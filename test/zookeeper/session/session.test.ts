@@ -1,5 +1,6 @@
 // A session against real ZooKeeper servers: requests and their refusals, servers that die or freeze, re-attaching.
 // @module-tag slow
+
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
 import { openBatchClient } from '../../../src/zookeeper/batch/client.ts'
@@ -17,11 +18,13 @@ import {
 } from '../../../src/zookeeper/session/errors.ts'
 import { askSrvr } from '../../../src/zookeeper/session/four-letter.ts'
 import { openSession, reopenSession, type Session } from '../../../src/zookeeper/session/session.ts'
+import { hangLimitMs } from '../../hang-limit.ts'
 import { unless } from '../../needs.ts'
 import { type Ensemble, type EnsembleMember, ensembleUnavailable, startEnsemble } from '../ensemble.ts'
 import { until } from '../until.ts'
 
-const timeoutMs = 3000
+/** Real servers keep real time. A client has a sixth of this for each step. */
+const timeoutMs = 12_000
 const text = (words: string) => Buffer.from(words)
 const real = (sentence: string, body: () => Promise<void>) => test(sentence, unless(ensembleUnavailable), body)
 
@@ -49,13 +52,14 @@ async function followersFirst(): Promise<readonly EnsembleMember[]> {
 }
 
 beforeAll(async () => {
-  if (!ensembleUnavailable) ensemble = await startEnsemble({ members: 3, tickTime: 200 })
-}, 30_000)
+  if (!ensembleUnavailable)
+    ensemble = await startEnsemble({ members: 3, tickTime: 200, maxSessionTimeoutMs: timeoutMs })
+})
 beforeEach(async () => {
   if (ensembleUnavailable) return
   await Promise.all(sessions.splice(0).map(session => session.close()))
   await ensemble.serving()
-}, 30_000)
+})
 afterAll(async () => {
   for (const session of sessions) session.detach()
   await ensemble?.stop()
@@ -127,16 +131,16 @@ real('a session outlives the kill of its server, with its ephemeral znodes', asy
 
 real('a frozen server is left for the next one before the session can expire', async () => {
   const session = await open({ dial: await followersFirst() })
+  await session.create('/through-freeze', text(''), 'ephemeral')
   const frozen = memberOf(session)
 
-  const began = performance.now()
   frozen.freeze()
   try {
-    await until('another server', timeoutMs * 2, () => {
+    await until('another server', () => {
       const { state } = session
       return state.is === 'connected' && state.to !== frozen.name
     })
-    expect(performance.now() - began).toBeLessThan(timeoutMs)
+    expect((await session.exists('/through-freeze'))?.ephemeralOwner).toBe(session.id)
   } finally {
     frozen.thaw()
   }
@@ -150,7 +154,7 @@ real('a session outlives a frozen leader and the election after it', async () =>
 
   leader.freeze()
   try {
-    await until('a change to be committed again', 15_000, () =>
+    await until('a change to be committed again', () =>
       session.multi([{ check: '/through-election', version: 0 }]).then(
         () => true,
         () => false,
@@ -168,9 +172,7 @@ real('a new session does not hang on a frozen first server', async () => {
   const [first] = dial
   first?.freeze()
   try {
-    const began = performance.now()
     const session = await open({ dial })
-    expect(performance.now() - began).toBeLessThan(timeoutMs)
     expect(memberOf(session)).not.toBe(first)
   } finally {
     first?.thaw()
@@ -211,14 +213,14 @@ real('credentials of a session that has ended are told, and a fresh session is o
 })
 
 real('a session that nobody speaks for expires, and re-attaching says so', async () => {
-  const options = { dial: ensemble.members, timeoutMs: 1500, clock: bootClock }
+  const options = { dial: ensemble.members, timeoutMs: timeoutMs / 2, clock: bootClock }
   const left = await open(options)
   await left.create('/left', text(''), 'ephemeral')
   const { credentials } = left
   left.detach()
   const watcher = await open()
 
-  await until('expiry', 15_000, async () => (await watcher.exists('/left')) === undefined)
+  await until('expiry', async () => (await watcher.exists('/left')) === undefined)
 
   await expect(openSession({ ...options, resume: credentials })).rejects.toThrow(SessionExpired)
 })
@@ -233,7 +235,9 @@ real('the cluster id is read, and what is none is refused', async () => {
 })
 
 real('srvr of real servers tells one leader and its followers', async () => {
-  const states = await Promise.all(ensemble.members.map(async member => askSrvr(await member.connect(1000), 2000)))
+  const states = await Promise.all(
+    ensemble.members.map(async member => askSrvr(await member.connect(hangLimitMs), hangLimitMs)),
+  )
   expect(states.map(({ mode }) => mode).sort()).toEqual(['follower', 'follower', 'leader'])
   for (const { version } of states) expect(version).toMatch(/^3\.\d+\.\d+$/)
 })

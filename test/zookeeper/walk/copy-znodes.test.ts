@@ -92,7 +92,7 @@ describe(name, unless(why), () => {
         },
       )
     set()
-    await until('some writes', 5_000, () => writes > 20)
+    await until('some writes', () => writes > 20)
 
     const copy = await copyZnodes(pipe, never)
     isOver = true

@@ -1,0 +1,36 @@
+// What a start costs, from a checkout and as installed.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { repository } from '../lab/paths.ts'
+import { startS3Double } from '../store/s3-double/s3-double.ts'
+import { cluster } from '../store/sample-backup.ts'
+import { built } from './bench-desk.ts'
+import { leastCpu } from './least-cpu.ts'
+import { atMost } from './report.ts'
+
+const bench = 'start'
+const folder = mkdtempSync(join(tmpdir(), 'dcosctl-bench-'))
+const { endpoint, accessKey, secretKey, stop } = await startS3Double()
+try {
+  const installed = join(built(repository, join(folder, 'installed')), '../run.js')
+  const file = join(folder, 'dcosctl.yaml')
+  const store = { s3: { bucket: 'backups', endpoint, pathStyle: true } }
+  const masters = [{ name: 'm1', address: '127.0.0.1', port: 1 }]
+  writeFileSync(file, JSON.stringify({ cluster, masters, ssh: {}, store, encryption: 'none' }))
+  const cpu = await leastCpu(
+    {
+      empty: ['--eval', ''],
+      checkout: [join(repository, 'bin/run.js'), '--help'],
+      help: [installed, '--help'],
+      list: [installed, 'backup', 'list', '--config', file],
+    },
+    { ...process.env, AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey },
+  )
+  atMost(bench, '--help in a checkout, ms more than an empty script', cpu('checkout') - cpu('empty'), 150)
+  atMost(bench, '--help as installed, ms more than an empty script', cpu('help') - cpu('empty'), 120)
+  atMost(bench, 'backup list of a bucket as installed, ms', cpu('list'), 400)
+} finally {
+  await stop()
+  rmSync(folder, { recursive: true, force: true })
+}
