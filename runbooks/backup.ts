@@ -9,7 +9,7 @@ import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, Part, TimeLimit } from '../src/plan/types.ts'
 import { gate, stage, stages, step } from '../src/plan/words.ts'
-import { zookeeperQuorum } from './gates.ts'
+import { storeWritable, zookeeperQuorum } from './gates.ts'
 
 export interface BackupOptions {
   /** For people: `s3://bucket/prefix` or a path. */
@@ -150,7 +150,7 @@ export const backUp = (
   { store, encryption, way, objects, absent, mayLack }: BackupOptions & Contents & { readonly way: BackupWay },
   patience: TimeLimit,
 ): readonly Part<Action, Check>[] => [
-  gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience),
+  storeWritable(store, patience),
   step('take', `Back up to ${store}`, {
     do: 'take-backup',
     way,

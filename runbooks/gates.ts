@@ -70,3 +70,18 @@ export const asBefore = (
   const baseline = { frameworkId, agents: agents.map(({ name, address, id }) => ({ node: name, address, id })), apps }
   return gate('as-before', 'Agents and apps are as healthy as before', { ask: 'as-before', baseline }, patience)
 }
+
+export const hostsReady = (masters: Masters, patience: TimeLimit): Asked =>
+  gate('hosts-ready', 'Hosts: clocks, disks and databases are healthy', { ask: 'hosts-ready', masters }, patience)
+
+export const storeWritable = (store: string, patience: TimeLimit): Asked =>
+  gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience)
+
+/** `version`: of DC/OS, once the agent is back. `reinstalls`: whether /opt/mesosphere is replaced meanwhile. */
+export const attributesKept = (node: NodeName, version: string, reinstalls: boolean, patience: TimeLimit): Asked =>
+  gate(
+    'attributes-kept',
+    `${node} keeps its attributes and resources`,
+    { ask: 'attributes-kept', node, version, reinstalls },
+    patience,
+  )

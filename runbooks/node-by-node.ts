@@ -8,6 +8,7 @@ import { gate, lane, rolling } from '../src/plan/words.ts'
 import {
   agentsRegistered,
   allServing,
+  attributesKept,
   mesosIsWell,
   noDeployments,
   oneMesosLeader,
@@ -96,12 +97,7 @@ export const agentsInTurn = (
     { order: 'as-listed', atMost, canaries, soak, budget: { failures }, patience: patience.cluster },
     agents.map(({ name: node, id }) =>
       lane(node, [
-        gate(
-          'attributes-kept',
-          `${node} keeps its attributes and resources`,
-          { ask: 'attributes-kept', node, version: work.version(node), reinstalls: work.reinstalls },
-          patience.cluster,
-        ),
+        attributesKept(node, work.version(node), work.reinstalls, patience.cluster),
         // After the soak, this is what was learned from the canaries.
         gate(
           'apps-no-worse',

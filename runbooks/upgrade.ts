@@ -7,7 +7,7 @@ import type { Acceptance } from '../src/plan/types.ts'
 import { gate, stage, stages, step } from '../src/plan/words.ts'
 import { type BackupOptions, backUp, type Contents } from './backup.ts'
 import { type BundlePlace, serveToNewNodes } from './bundle.ts'
-import { asBefore } from './gates.ts'
+import { asBefore, hostsReady } from './gates.ts'
 import {
   type AgentLimits,
   agentsInTurn,
@@ -57,12 +57,7 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
     stages: stages(
       stage('preflight', 'Check that the cluster is healthy', [
         ...clusterIsHealthy(masters, 'all-known', patience.cluster),
-        gate(
-          'hosts-ready',
-          'Hosts: clocks, disks and databases are healthy',
-          { ask: 'hosts-ready', masters },
-          patience.cluster,
-        ),
+        hostsReady(masters, patience.cluster),
         gate(
           'script-reachable',
           'Every node can download the upgrade script',

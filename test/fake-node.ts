@@ -163,6 +163,7 @@ export function fakeNode(
       connect: async (port, { within }) => zookeeperLine(node, port, within),
       http: async request => http(cluster, node, request),
       put: async path => {
+        if (path.endsWith('/reconnected')) return
         throw new Error(`nothing is put on the fake ${name}, asked for ${path}`)
       },
     },

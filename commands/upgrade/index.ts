@@ -17,6 +17,10 @@ ${runExits}`
       description: 'Show the plan, and save it for the change ticket:',
       command: '<%= config.bin %> upgrade --plan --out plan.json',
     },
+    {
+      description: 'Try it on every node, days before, without stopping anything:',
+      command: '<%= config.bin %> upgrade --rehearse',
+    },
     { description: 'Run the saved plan:', command: '<%= config.bin %> upgrade plan.json' },
     {
       description: 'Run it from a script, without a prompt:',
@@ -26,10 +30,18 @@ ${runExits}`
   static override args = {
     planfile: textArgument({ description: 'plan file saved with --out (default: make a new plan)' }),
   }
-  static override usage = ['upgrade [--script-url URL] [--plan [--out FILE]]', 'upgrade PLANFILE [--confirm CLUSTER]']
+  static override usage = [
+    'upgrade [--script-url URL] [--plan [--out FILE]]',
+    'upgrade --rehearse [--script-url URL] [--plan]',
+    'upgrade PLANFILE [--confirm CLUSTER]',
+  ]
   static override flags = {
     ...runFlags,
     ...planFileFlags,
+    rehearse: Flags.boolean({
+      description: 'run a harmless step on every node, and list all problems (exit 3); stops nothing',
+      exclusive: ['out', 'accept'],
+    }),
     to: Flags.string({ description: 'fail if the script upgrades to any other version', helpValue: 'VERSION' }),
     'script-url': Flags.string({
       description: 'URL of the node upgrade script (default: upgrade.scriptUrl in the cluster file)',
@@ -41,7 +53,7 @@ ${runExits}`
   async run() {
     const { args, flags, metadata } = await this.parse(Upgrade)
     const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { planUpgrade } = await import('../../src/upgrade/plan.ts')
+    const { planRehearsal, planUpgrade } = await import('../../src/upgrade/plan.ts')
     const { planAgain, readSavedPlan } = await import('../../src/runs/saved-plan.ts')
     const { showOrRun } = await import('../../src/runs/plan-and-run.ts')
     const { prepareSignature } = await import('../../src/backup/signature-notes.ts')
@@ -53,9 +65,16 @@ ${runExits}`
     const saved = args.planfile && (await readSavedPlan(args.planfile, 'upgrade', givenFlags(flags, metadata)))
     return withWorld(flags, async world => {
       if (!flags.plan) await releasingLeftovers(world, () => refuseWhileLocked(world))
-      const plan = saved
-        ? await planAgain(world, saved)
-        : await planUpgrade(world, { ...flags, scriptUrl: flags['script-url'] }, whoami().user)
+      const options = { ...flags, scriptUrl: flags['script-url'] }
+      if (flags.rehearse) {
+        const plan = await planRehearsal(world, options)
+        const { rehearse } = await import('../../src/runs/rehearse.ts')
+        if (flags.plan) return showOrRun(this, world, plan, flags)
+        const report = await rehearse(world, plan, flags)
+        if (report.ending) this.answer(report.text)
+        return this.report(report)
+      }
+      const plan = saved ? await planAgain(world, saved) : await planUpgrade(world, options, whoami().user)
       const hasWork = plan.estimates?.some(({ nodes }) => nodes > 0)
       if (flags.plan && hasWork && !this.jsonEnabled())
         this.answer(`${sayReadiness(await obstaclesTo(plan, world))}\n\n`)

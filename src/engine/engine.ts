@@ -3,6 +3,7 @@ import type { During, Plan, Step } from '../plan/types.ts'
 import { type Drive, startDriving } from './driver.ts'
 import { Refused } from './errors.ts'
 import type { RunOutcome, Stop } from './events.ts'
+import { runUntilStop } from './keep-going.ts'
 import { ambiguousIds, visitPlan } from './plan-parts.ts'
 import type { Ports } from './ports.ts'
 import { firstStage, partsLeft } from './resume-point.ts'
@@ -56,11 +57,12 @@ function driver({ by, hold }: Ports) {
 
 async function goThrough(drive: Drive): Promise<RunOutcome> {
   const { plan } = drive.state
-  for (const stage of plan.stages.slice(firstStage(plan, drive)))
-    for (const part of withGatesTogether(partsLeft(stage.parts, drive))) {
-      const stop = await (part.kind === 'rolling' ? runRolling(drive, part) : runPart(drive, part))
-      if (stop) return end(drive, stop)
-    }
+  const stop = await runUntilStop(drive, plan.stages.slice(firstStage(plan, drive)), stage =>
+    runUntilStop(drive, withGatesTogether(partsLeft(stage.parts, drive)), part =>
+      part.kind === 'rolling' ? runRolling(drive, part) : runPart(drive, part),
+    ),
+  )
+  if (stop) return end(drive, stop)
   await drive.record({ event: 'run-finished' })
   return { run: 'finished' }
 }

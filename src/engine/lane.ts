@@ -2,6 +2,7 @@
 import type { Lane, NodeName, PartId } from '../plan/types.ts'
 import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
+import { isHalt } from './keep-going.ts'
 import { runInOrder } from './sequence.ts'
 
 /** The lanes of a rolling, as this process drives them. */
@@ -34,7 +35,7 @@ export async function runLane(
     if (because !== undefined) await drive.record({ event: 'lane-started', rolling, node, because })
     const stop = await runInOrder(drive, parts)
     if (!stop) await drive.record({ event: 'lane-finished', rolling, node })
-    else if (stop.why === 'interrupted' || stop.why === 'claim-lost') going.halted ??= stop
+    else if (isHalt(stop)) going.halted ??= stop
     else {
       going.stopped.push({ node, stop, canary })
       await drive.record({ event: 'lane-stopped', rolling, node, stop })

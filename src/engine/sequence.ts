@@ -4,17 +4,14 @@ import type { During, Gate, LanePart, Part } from '../plan/types.ts'
 import { contextOf, type Drive } from './driver.ts'
 import type { Stop } from './events.ts'
 import { askGates } from './gate.ts'
+import { runUntilStop } from './keep-going.ts'
 import type { StepContext } from './ports.ts'
 import { partsLeft } from './resume-point.ts'
 import { inPlan } from './state.ts'
 import { lookAt, perform, runStep } from './step.ts'
 
 export async function runInOrder(drive: Drive, parts: readonly LanePart[]): Promise<Stop | undefined> {
-  for (const part of withGatesTogether(partsLeft(parts, drive))) {
-    const stop = await runPart(drive, part)
-    if (stop) return stop
-  }
-  return undefined
+  return await runUntilStop(drive, withGatesTogether(partsLeft(parts, drive)), part => runPart(drive, part))
 }
 
 interface Gates {

@@ -204,6 +204,8 @@ export const action = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('serve-bundle'), genconf: hostPath, bundle: runName }),
   z.strictObject({ do: z.literal('restore-subtree'), ...subtree }),
   z.strictObject({ do: z.literal('upgrade-node'), node: nodeName, role, script: upgradeScript }),
+  /** Downloads the script and asks for its packages, in a step on the node. Installs nothing. */
+  z.strictObject({ do: z.literal('rehearse-node'), node: nodeName, script: upgradeScript }),
   /** Its DC/OS services or one of them, not the machine. */
   z.strictObject({ do: z.literal('restart-node'), node: nodeName, role, service: oneService.exactOptional() }),
   /** Moves the old DC/OS aside, and runs this dcos_install.sh. */

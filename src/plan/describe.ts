@@ -7,6 +7,12 @@ export function describeAction(action: Action): readonly string[] {
   switch (action.do) {
     case 'upgrade-node':
       return [`script ${action.script.url}`, `sha256 ${action.script.sha256}`]
+    case 'rehearse-node':
+      return [
+        `download ${action.script.url}`,
+        `sha256 ${action.script.sha256}`,
+        'ask whether its packages are served and fit on the disk; then clean up',
+      ]
     case 'put-app':
     case 'put-job':
     case 'remove-app':

@@ -51,7 +51,7 @@ export function planSchema<A extends ActionData, C extends CheckData>(
     .strictObject({
       kind: z.literal('rolling'),
       ...named,
-      order: z.enum(['as-listed', 'by-rank']),
+      order: z.enum(['as-listed', 'by-rank', 'any']),
       atMost: z.int().min(1),
       canaries: count,
       soak: z.number().min(0),
@@ -69,6 +69,7 @@ export function planSchema<A extends ActionData, C extends CheckData>(
     runbook: line,
     lock: planLock,
     onFailure: z.enum(['pause', 'end']),
+    keepGoing: z.literal(true).exactOptional(),
     cluster: z.strictObject({ name: nodeName, id: line }),
     title: line,
     confirmWith: line.exactOptional(),

@@ -54,7 +54,7 @@ function rollingRule(part: Rolling): string {
     part.canaries > 0
       ? `the first ${part.canaries === 1 ? 'as a canary' : `${part.canaries} as canaries`}${soak}, then `
       : ''
-  const failures = part.budget.failures > 0 ? `; up to ${part.budget.failures} may fail` : ''
+  const failures = part.budget.failures > 0 && part.order !== 'any' ? `; up to ${part.budget.failures} may fail` : ''
   return `${part.lanes.length} nodes: ${canaries}${part.atMost} at a time${order}${failures}:`
 }
 

@@ -67,8 +67,8 @@ export interface Lane<A extends ActionData = ActionData, C extends CheckData = C
   readonly parts: readonly LanePart<A, C>[]
 }
 
-/** How the next lane is chosen. Only the chooser reads it. */
-type Order = 'as-listed' | 'by-rank'
+/** How the next lane is chosen. Only the chooser reads it. `any` is for lanes that take nothing down. */
+type Order = 'as-listed' | 'by-rank' | 'any'
 
 /** One lane per node: canaries one at a time, a soak, then up to `atMost` at once. */
 export interface Rolling<A extends ActionData = ActionData, C extends CheckData = CheckData> {
@@ -159,6 +159,8 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly lock: PlanLock
   /** After a failure: wait for the operator, or clean up and end. */
   readonly onFailure: 'pause' | 'end'
+  /** Every part is tried, also after a failure. Gates then protect nothing: only for plans that take nothing down. */
+  readonly keepGoing?: true
   readonly cluster: { readonly name: string; readonly id: string }
   readonly title: string
   /** What a person types to start it, if the cluster's name does not say enough. */

@@ -34,6 +34,7 @@ import { layEmptyZookeeper } from '../restore/zookeeper/lay-empty-zookeeper.ts'
 import { layZookeeperImage } from '../restore/zookeeper/lay-zookeeper-image.ts'
 import { giveZookeeperUnit } from '../restore/zookeeper/members-ready.ts'
 import { generateBundle, keepConfig, protectServedFiles, serveBundle } from '../upgrade/bundle/steps.ts'
+import { rehearseNode } from '../upgrade/rehearsal/rehearse-node.ts'
 import { upgradeNode } from '../upgrade/upgrade-node.ts'
 import { signBackup } from '../verify/sign-backup.ts'
 import type { World } from '../world/world.ts'
@@ -48,6 +49,7 @@ export const performers: Performers<Action, World> = {
   'serve-bundle': serveBundle,
   'restore-subtree': restoreSubtree,
   'upgrade-node': upgradeNode,
+  'rehearse-node': rehearseNode,
   'restart-node': restartNode,
   'install-node': installNode,
   'restore-exhibitor-tls': restoreExhibitorTls,

@@ -10,8 +10,16 @@ import { whoLeads } from '../survey/leaders.ts'
 import { nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
 import type { World } from '../world/world.ts'
 
-export const choose: Ports<Action, Check, World>['choose'] = (rolling, lanes, world) =>
-  rolling.order === 'by-rank' ? byRankNow(lanes.waiting, world) : asListed(rolling, lanes, world)
+export const choose: Ports<Action, Check, World>['choose'] = async (rolling, lanes, world) => {
+  switch (rolling.order) {
+    case 'by-rank':
+      return await byRankNow(lanes.waiting, world)
+    case 'as-listed':
+      return await asListed(rolling, lanes, world)
+    case 'any':
+      return { start: lanes.waiting[0] ?? '', because: 'next in the list' }
+  }
+}
 
 async function byRankNow(waiting: readonly NodeName[], world: World): Promise<Choice> {
   const [only, ...others] = waiting

@@ -141,6 +141,11 @@ const withoutResult: { readonly backup: NoResult; readonly [runbook: string]: No
     state: 'No node was changed, and new nodes get the same bundle as before.',
     again: 'dcosctl upgrade prepare --to VERSION --installer PATH',
   },
+  'rehearse-upgrade': {
+    what: 'The rehearsal did not come to its end',
+    state: 'Nothing was stopped or installed.',
+    again: 'dcosctl upgrade --rehearse',
+  },
   'finish-upgrade': {
     what: 'The files were not all exchanged',
     state: 'New nodes may still get the old bundle.',

@@ -18,6 +18,7 @@ import {
   followScript,
   otherRunningStepScript,
   probeScript,
+  removeScript,
   startScript,
   stepStateScript,
   unitScript,
@@ -70,6 +71,16 @@ export async function lookAtStep(host: Host, name: StepName): Promise<StepState>
 export async function probeSteps(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
   const { base, folder, unit } = stepPaths({ ...place, run: 'probe', part: 'probe' })
   await ask(host, probeScript, [base, folder, unit], 'looking at a step')
+}
+
+/** Removes the unit of a run's only step, and all that the run has left on the node. */
+export async function removeStep(host: Host, name: StepName): Promise<void> {
+  const { base, runFolder, unit } = stepPaths(name)
+  await outputOf(host, `removing ${name.part}`, removeScript, {
+    as: 'root',
+    args: [base, runFolder, unit],
+    within: askWithin,
+  })
 }
 
 /** Finds another step that the node runs, of any run. Changes nothing. */

@@ -1,11 +1,13 @@
 // Plans an upgrade.
 
 import { backupObjects } from '../../runbooks/backup.ts'
+import { rehearseUpgrade } from '../../runbooks/rehearse-upgrade.ts'
 import { upgrade } from '../../runbooks/upgrade.ts'
 import { withSignatureNote } from '../backup/signature-notes.ts'
 import { because, DcosctlError, refused, wrongUsage } from '../base/errors.ts'
 import type { Facts } from '../cluster/facts.ts'
 import { listSome } from '../cluster/list-some.ts'
+import { compareNames } from '../cluster/ranks.ts'
 import { patienceOf, seconds } from '../config/time-limits.ts'
 import { fetchScript, packagesOfScript, versionsOfScript } from '../dcos/upgrade-script.ts'
 import type { UpgradeScript } from '../plan/actions.ts'
@@ -13,8 +15,10 @@ import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
 import { sha256 } from '../store/bytes.ts'
 import { withEstimates } from '../survey/estimates.ts'
+import { firstThatAnswers } from '../survey/first-that-answers.ts'
+import { discoverAgents } from '../survey/mesos-leader.ts'
 import { surveyWithAgents } from '../survey/survey.ts'
-import type { World } from '../world/world.ts'
+import { masterNames, type World } from '../world/world.ts'
 import { bundleToServe } from './bundle/plan-finish.ts'
 import { accepting, checkPath, type RiskFlags } from './risks.ts'
 
@@ -28,19 +32,10 @@ export interface UpgradeFlags extends RiskFlags {
 /** @throws DcosctlError USAGE or REFUSED */
 export async function planUpgrade(world: World, flags: UpgradeFlags, by: string): Promise<DcosPlan> {
   const { file } = world
-  const url = flags.scriptUrl ?? file.upgrade.scriptUrl
-  if (!url) {
-    throw wrongUsage(
-      'Tell dcosctl where the node upgrade script is.',
-      'generate it:  dcosctl upgrade prepare --to VERSION --installer PATH',
-      'or on the bootstrap node:  sudo bash dcos_generate_config.sh --generate-node-upgrade-script INSTALLED_VERSION',
-      'pass the URL that it prints last:  dcosctl upgrade --plan --script-url URL',
-      'or add the URL to the cluster file:  upgrade: { scriptUrl: URL }',
-    )
-  }
+  const url = scriptUrlOf(world, flags)
   const facts = await surveyWithAgents(world)
   const store = await world.store()
-  const script = await readScript(world, facts, url)
+  const script = await readScript(world, facts.masters[0]?.name ?? '', url, flags.to)
   const accepted = checkScript(facts, script, flags, by)
   const plan = upgrade(facts, {
     script,
@@ -61,8 +56,40 @@ export async function planUpgrade(world: World, flags: UpgradeFlags, by: string)
   return withSignatureNote(world, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
 }
 
-async function readScript(world: World, { masters }: Facts, url: string): Promise<UpgradeScript> {
-  const node = masters[0]?.name ?? ''
+/** Asks little, so that a node with a problem is a finding of the rehearsal. @throws DcosctlError USAGE or REFUSED */
+export async function planRehearsal(world: World, flags: UpgradeFlags): Promise<DcosPlan> {
+  const url = scriptUrlOf(world, flags)
+  const masters = masterNames(world)
+  const [agents, store, script] = await Promise.all([
+    discoverAgents(world),
+    world.store(),
+    firstThatAnswers(masters, node => readScript(world, node, url, flags.to)).catch((error: unknown) => {
+      throw error instanceof AggregateError ? error.errors[0] : error
+    }),
+  ])
+  const notes: string[] = []
+  checkPath(script.from, script.to, (what, why) => {
+    notes.push(`${why} The upgrade will need --accept ${what}.`)
+    return { what, by: '', reason: '' }
+  })
+  const names = agents.map(({ name }) => name).toSorted(compareNames)
+  return rehearseUpgrade({ cluster: world.file.cluster, masters, agents: names, script, store: store.where, notes })
+}
+
+function scriptUrlOf({ file }: World, flags: UpgradeFlags): string {
+  const url = flags.scriptUrl ?? file.upgrade.scriptUrl
+  if (url) return url
+  throw wrongUsage(
+    'Tell dcosctl where the node upgrade script is.',
+    'generate it:  dcosctl upgrade prepare --to VERSION --installer PATH',
+    'or on the bootstrap node:  sudo bash dcos_generate_config.sh --generate-node-upgrade-script INSTALLED_VERSION',
+    'pass the URL that it prints last:  dcosctl upgrade --plan --script-url URL',
+    'or add the URL to the cluster file:  upgrade: { scriptUrl: URL }',
+  )
+}
+
+/** `to`: the version that it has to install, if the operator named one. */
+async function readScript(world: World, node: string, url: string, to: string | undefined): Promise<UpgradeScript> {
   let text: string
   try {
     text = await fetchScript(await world.hosts.host(node), url)
@@ -81,6 +108,7 @@ async function readScript(world: World, { masters }: Facts, url: string): Promis
       'generate it again on the bootstrap node, with --generate-node-upgrade-script',
     )
   }
+  if (to !== undefined && to !== versions.to) throw refused(`The script upgrades to ${versions.to}, not to ${to}.`)
   const script = { url, sha256: sha256(text), ...versions }
   if (versions.from !== versions.to) return script
   const packages = packagesOfScript(text)
@@ -98,9 +126,6 @@ function checkScript(
   flags: UpgradeFlags,
   by: string,
 ): readonly Acceptance[] {
-  if (flags.to !== undefined && flags.to !== script.to)
-    throw refused(`The script upgrades to ${script.to}, not to ${flags.to}.`)
-
   const strangers = [...masters, ...agents].filter(({ version }) => version !== script.from && version !== script.to)
   if (strangers.length > 0) {
     const said = strangers.map(({ name, version }) => `${name} runs ${version ?? 'an unknown version'}`)

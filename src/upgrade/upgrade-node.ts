@@ -10,12 +10,12 @@ import { beforeAgentUpgrade } from '../dcos/upgrade-script.ts'
 import { InDoubt } from '../engine/errors.ts'
 import type { StepContext } from '../engine/ports.ts'
 import type { ActionOf, Role } from '../plan/actions.ts'
-import { quote } from '../ssh/quote.ts'
 import { nodeBase } from '../ssh/step-name.ts'
 import { askAsRoot, askNode } from '../survey/node.ts'
 import type { Does } from '../world/does.ts'
 import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../world/node-script.ts'
 import type { World } from '../world/world.ts'
+import { downloadedScript, downloadScript } from './download-script.ts'
 
 export const upgradeNode: Does<'upgrade-node'> = {
   async look({ node, script }, world, context) {
@@ -101,17 +101,12 @@ if isTorn && ! isUnmoved; then
 fi
 ${nodeScript(role, script, '--skip-checks')}`
 
-/** Run by root on the node. The plan pins the digest; until it is known, nobody may fill the disk (blocks of 512 bytes). */
-function nodeScript(role: Role, { url, sha256 }: Script, flags = ''): string {
+/** Run by root on the node. */
+function nodeScript(role: Role, script: Script, flags = ''): string {
   return `set -eu
 umask 022
 folder=$(mktemp -d ${nodeBase}/script.XXXXXX)
-trap 'rm -rf "$folder"' EXIT
-(ulimit -f 32768 && exec curl -fsSL --retry 5 --retry-delay 2 --max-time 300 -o "$folder/dcos_node_upgrade.sh" ${quote(url)})
-printf '%s  %s\\n' ${quote(sha256)} "$folder/dcos_node_upgrade.sh" | sha256sum -c --status - || {
-  echo 'the script is not the one that the plan pinned'
-  exit 1
-}
-${role === 'agent' ? beforeAgentUpgrade : ''}bash "$folder/dcos_node_upgrade.sh" ${flags}
+trap 'rm -rf "$folder"' EXIT${downloadScript(script)}
+${role === 'agent' ? beforeAgentUpgrade : ''}bash ${downloadedScript} ${flags}
 `
 }

@@ -15,7 +15,7 @@ import { bootstrapName, type World } from './world.ts'
 const giveUpAfter = 5 * 60_000
 
 /** Each try has a memory of its own on the node, so that the result of an earlier one is not taken for it. */
-const tried = ({ file }: World, node: NodeName, { run, part, attempt }: StepContext): StepName => ({
+export const stepNameOf = ({ file }: World, node: NodeName, { run, part, attempt }: StepContext): StepName => ({
   run,
   part: partOfTry(part, attempt),
   // Several clusters may share a bootstrap host, and each counts its own tokens.
@@ -29,9 +29,9 @@ export async function lookAtScript(
   context: StepContext,
 ): Promise<StepState | { readonly state: 'unclear'; readonly unclear: string }> {
   const host = await world.hosts.host(node)
-  const step = await lookAtStep(host, tried(world, node, context))
+  const step = await lookAtStep(host, stepNameOf(world, node, context))
   if (step.state === 'running') return step
-  const other = await otherRunningStep(host, tried(world, node, context))
+  const other = await otherRunningStep(host, stepNameOf(world, node, context))
   return other ? { state: 'unclear', unclear: beside(node, other) } : step
 }
 
@@ -55,7 +55,7 @@ export async function scriptEnd(
 ): Promise<EndedStep> {
   const { token, signal, say } = context
   const reach = () => world.hosts.host(node)
-  const name = tried(world, node, context)
+  const name = stepNameOf(world, node, context)
   try {
     const { start } = await startStep(await reach(), { ...name, script, token })
     say(start === 'begun' ? 'the script is running' : 'the script is still running')

@@ -1,25 +1,36 @@
 // The one story that every run of the tests tells on real hosts: from `init` over backup, verify, restore and a restart to an upgrade.
+// The hosts are a mix, they can only be reached through a jump host, and backups are encrypted.
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { until } from '../lab/deadline.ts'
+import { parseProfiles } from '../lab/host-profiles.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
 import { agentsOf, appsOf, mastersOf, onNode, swapTakes, taskProcessesOn, versionOn } from './lab-cluster.ts'
-import { type Operator, operatorOf, untilWell } from './operator.ts'
+import { clusterFileOf, type Operator, operatorOf, untilWell } from './operator.ts'
 
 describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-story-'))
   let lab: Lab
   let operator: Operator
+  const ageKey = join(folder, 'age.key')
+  const jumpHost = () => `core@${lab.node('zk1').address}`
 
   beforeAll(async () => {
-    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, mesos: bestMesos() })
-    operator = operatorOf(lab)
-    swapTakes(lab, 1, [...mastersOf(lab), ...agentsOf(lab)])
+    const profiles = parseProfiles('m1=el7,m2=el7+noexec-tmp,m3=coreos,a1=el7')
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, hosts: 1, mesos: bestMesos(), profiles })
+    const nodes = [...mastersOf(lab), ...agentsOf(lab)]
+    await Promise.all(nodes.map(node => lab.fault('operator-cut', node)))
+    execFileSync('age-keygen', ['-o', ageKey], { stdio: 'ignore' })
+    const recipient = execFileSync('age-keygen', ['-y', ageKey], { encoding: 'utf8' }).trim()
+    const { ssh } = clusterFileOf(lab, folder)
+    operator = operatorOf(lab, { file: { ssh: { ...ssh, jump: jumpHost() }, encryption: [recipient] } })
+    swapTakes(lab, 1, nodes)
   })
 
   afterAll(async () => {
@@ -29,6 +40,7 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
   })
 
   const yes = ['--confirm', 'lab']
+  const restore = (only: string) => dcosctl('restore', 'latest', '--only', only, '--identity', ageKey, ...yes)
   /** What it printed, if all went well. */
   async function dcosctl(...args: readonly string[]): Promise<string> {
     const { exit, stdout, stderr } = await operator.dcosctl(args, { timeout: 280 })
@@ -47,7 +59,7 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     })
     await untilWell(operator)
 
-    await dcosctl('init', '--master', nodes[0]?.address ?? '', ...login, '--config', found)
+    await dcosctl('init', '--master', nodes[0]?.address ?? '', ...login, '--jump', jumpHost(), '--config', found)
 
     const file: { masters: unknown[]; nodes: object } = parse(readFileSync(found, 'utf8'))
     expect(file.masters).toHaveLength(3)
@@ -57,8 +69,10 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
   test('a backup is taken, verified, and a real ZooKeeper starts from it', async () => {
     await dcosctl('backup')
 
-    expect(await dcosctl('backup', 'verify', '--drill')).toContain('no difference')
+    expect(await dcosctl('backup', 'verify', '--drill', '--identity', ageKey)).toContain('no difference')
     expect(await dcosctl('backup', 'list')).toContain('all')
+    const withoutKey = await operator.dcosctl(['inspect', 'zookeeper', 'latest'])
+    expect([withoutKey.exit === 0, withoutKey.stderr]).toEqual([false, expect.stringContaining('--identity')])
   })
 
   test('a deleted app comes back, and so does all of ZooKeeper', async () => {
@@ -67,10 +81,10 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     await onNode(lab, 'm1', `curl -fsS -X DELETE http://${lab.node('m1').address}:8080/v2/apps/shop/queue`)
     await until('the app is gone', 60, async () => (await apps()).length < before.length)
 
-    await dcosctl('restore', 'latest', '--only', 'marathon', ...yes)
+    await restore('marathon')
     expect(await apps()).toEqual(before)
 
-    await dcosctl('restore', 'latest', '--only', 'zookeeper', ...yes)
+    await restore('zookeeper')
     await untilWell(operator)
     expect(await apps()).toEqual(before)
   })
@@ -78,18 +92,39 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
   test('the replicated logs are restored, and every task is kept', async () => {
     const before = await appsOf(lab)
 
-    await dcosctl('restore', 'latest', '--only', 'replicated-log', ...yes)
+    await restore('replicated-log')
 
     await expect.poll(() => appsOf(lab), { timeout: 60_000, interval: 1000 }).toEqual(before)
   })
 
   const taskProcesses = async () => (await Promise.all(agentsOf(lab).map(agent => taskProcessesOn(lab, agent)))).flat()
+  async function mesosStarts(): Promise<Readonly<Record<string, string>>> {
+    const script = 'systemctl show -p ExecMainStartTimestampMonotonic dcos-mesos-master dcos-mesos-slave'
+    const nodes = [...mastersOf(lab), ...agentsOf(lab)]
+    return Object.fromEntries(await Promise.all(nodes.map(async node => [node, await onNode(lab, node, script)])))
+  }
   let processesBefore: readonly string[] = []
 
   test('a master and an agent are restarted', async () => {
     processesBefore = await taskProcesses()
+    const before = await mesosStarts()
 
     await dcosctl('node', 'restart', 'm1', 'a1', '--reason', 'a test', ...yes)
+
+    const after = await mesosStarts()
+    expect(Object.keys(after).filter(node => after[node] !== before[node])).toEqual(
+      expect.arrayContaining(['m1', 'a1']),
+    )
+  })
+
+  test('a rehearsal finds no problem, restarts no Mesos and leaves nothing of its run', async () => {
+    const before = await mesosStarts()
+
+    const { run } = JSON.parse(await dcosctl('upgrade', '--rehearse', '--json'))
+
+    expect(await mesosStarts()).toEqual(before)
+    for (const node of Object.keys(before))
+      expect(await onNode(lab, node, 'ls /var/lib/dcosctl; systemctl list-units --all'), node).not.toContain(run)
   })
 
   test('every node is upgraded', async () => {

@@ -38,6 +38,7 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
   'start-again': { do: 'start-again', node: 'm1', service: 'zookeeper' },
   'restore-subtree': { do: 'restore-subtree', ...subtree },
   'upgrade-node': { do: 'upgrade-node', node: 'm1', role: 'master', script },
+  'rehearse-node': { do: 'rehearse-node', node: 'm1', script },
   'install-node': {
     do: 'install-node',
     node: 'm1',

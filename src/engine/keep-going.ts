@@ -1,0 +1,21 @@
+// Decides whether a run goes on after a part has failed.
+import type { Drive } from './driver.ts'
+import type { Stop } from './events.ts'
+
+/** Whether it ends the whole run, and is no failure of a part. */
+export const isHalt = ({ why }: Stop): boolean => why === 'interrupted' || why === 'claim-lost'
+
+/** Runs the parts until one stops. A plan with `keepGoing` tries them all. Returns the first stop, or a halt. */
+export async function runUntilStop<P>(
+  drive: Drive,
+  parts: Iterable<P>,
+  run: (part: P) => Promise<Stop | undefined>,
+): Promise<Stop | undefined> {
+  let first: Stop | undefined
+  for (const part of parts) {
+    const stop = await run(part)
+    if (stop && (isHalt(stop) || !drive.state.plan.keepGoing)) return stop
+    first ??= stop
+  }
+  return first
+}

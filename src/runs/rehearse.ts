@@ -1,0 +1,20 @@
+// Runs `dcosctl upgrade --rehearse`.
+import type { Report } from '../cli/base-command.ts'
+import { isHalt } from '../engine/keep-going.ts'
+import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { type RehearsalEnding, reportRehearsal } from '../upgrade/rehearsal/report.ts'
+import type { World } from '../world/world.ts'
+import type { RunFlags } from './drive.ts'
+import { type RunEnding, reportRun } from './report.ts'
+import { startRun } from './start.ts'
+
+/** It asks for no confirmation: like a backup, it stops nothing. */
+export async function rehearse(
+  world: World,
+  plan: DcosPlan,
+  flags: RunFlags,
+): Promise<Report<RehearsalEnding | RunEnding>> {
+  const result = await startRun(world, plan, flags)
+  const wasCutShort = 'stop' in result.outcome && isHalt(result.outcome.stop)
+  return wasCutShort ? reportRun(result) : reportRehearsal(result.state)
+}

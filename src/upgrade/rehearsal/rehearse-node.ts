@@ -1,0 +1,58 @@
+// Runs a harmless step on one node as an upgrade would: starts it, loses the connection, finds it again.
+import { because, Failed } from '../../base/errors.ts'
+import type { StepContext } from '../../engine/ports.ts'
+import type { ActionOf } from '../../plan/actions.ts'
+import { lookAtStep, removeStep, startStep } from '../../ssh/node-step.ts'
+import { stepPaths } from '../../ssh/step-name.ts'
+import { askNode } from '../../survey/node.ts'
+import { findStepProblem } from '../../survey/node-host.ts'
+import type { Does } from '../../world/does.ts'
+import { sayEnd, scriptEnd, stepNameOf } from '../../world/node-script.ts'
+import { withSeparateLogin } from '../../world/separate-login.ts'
+import type { World } from '../../world/world.ts'
+import { reconnectedFile, rehearsalScript } from './script.ts'
+
+export const rehearseNode: Does<'rehearse-node'> = {
+  /** It leaves nothing by which it could be found done. */
+  look: async () => 'absent',
+
+  async perform(action, world, context) {
+    const { node, script } = action
+    const { version = 'an unknown version' } = await askNode(world, node)
+    const problems: string[] = []
+    const note = (error: unknown): undefined => void problems.push(because(error))
+    if (version !== script.from && version !== script.to)
+      problems.push(`it runs ${version}, and the script upgrades from ${script.from}`)
+    const evidence = await runAcrossReconnect(action, world, context).catch(note)
+    const host = await world.hosts.host(node)
+    // After a failure it would mostly fail for the same reason.
+    await removeStep(host, stepNameOf(world, node, context)).catch(error => evidence !== undefined && note(error))
+    if (evidence === undefined || problems.length > 0) throw new Failed(problems.join('; '))
+    return evidence
+  },
+}
+
+async function runAcrossReconnect(
+  action: ActionOf<'rehearse-node'>,
+  world: World,
+  context: StepContext,
+): Promise<string> {
+  const { node } = action
+  const name = stepNameOf(world, node, context)
+  const script = rehearsalScript(action.script)
+  const problem = await findStepProblem(world, node)
+  if (problem !== undefined) throw new Failed(problem)
+  await withSeparateLogin(world, node, host => startStep(host, { ...name, script, token: context.token }))
+
+  const host = await world.hosts.host(node)
+  const { state } = await lookAtStep(host, name)
+  if (state !== 'running') throw new Failed(`its step did not outlive the connection that started it (${state})`)
+  await host.put(`${stepPaths(name).folder}/${reconnectedFile}`, new Uint8Array(), { as: 'root', mode: 0o600 })
+
+  const says = 'rehearsal script'
+  const ended = await scriptEnd(world, { node, script, says }, { ...context, say: () => {} })
+  // Each retry of curl prints the same line.
+  const output = [...new Set(ended.tail)].join('; ')
+  if (ended.state === 'ended' && ended.exit === 0) return output
+  throw new Failed(ended.state === 'ended' && output ? output : sayEnd(says, ended))
+}
