@@ -202,6 +202,16 @@
   .source.store: string
   .was: array
   .was[]: string
+<action rehearse-node>:
+  .: object
+  .do: '"rehearse-node"'
+  .node: string
+  .script: object
+  .script.from: string
+  .script.packages: string
+  .script.sha256: string
+  .script.to: string
+  .script.url: string
 <action remove-app>:
   .: object
   .do: '"remove-app"'
@@ -953,6 +963,7 @@
   .estimates[].of: string
   .estimates[].run: string
   .format: number
+  .keepGoing: boolean
   .kind: '"changing" | "reading"'
   .lock: '"changing" | "changing-without-zookeeper" | "none" | "reading" | "reading-without-zookeeper"'
   .madeFrom: object
@@ -994,7 +1005,7 @@
   .lanes[].node: string
   .lanes[].parts: array
   .lanes[].parts[]: <during> | <gate> | <step>
-  .order: '"as-listed" | "by-rank"'
+  .order: '"any" | "as-listed" | "by-rank"'
   .patience: object
   .patience.every: number
   .patience.steady: number
@@ -1008,11 +1019,11 @@
     <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action install-node> | <action
     keep-config> | <action lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action
     mark-agent-gone> | <action protect-served-files> | <action put-app> | <action put-group> | <action put-job> |
-    <action remove-app> | <action remove-backup> | <action remove-group> | <action remove-job> | <action
-    remove-leftover> | <action remove-named-backup> | <action restart-node> | <action restore-exhibitor-tls> | <action
-    restore-subtree> | <action return-to-version> | <action scale-app> | <action serve-bundle> | <action sign-backup> |
-    <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> | <action
-    swap-data> | <action take-backup> | <action unreserve> | <action upgrade-node> | object
+    <action rehearse-node> | <action remove-app> | <action remove-backup> | <action remove-group> | <action remove-job>
+    | <action remove-leftover> | <action remove-named-backup> | <action restart-node> | <action restore-exhibitor-tls> |
+    <action restore-subtree> | <action return-to-version> | <action scale-app> | <action serve-bundle> | <action
+    sign-backup> | <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> |
+    <action swap-data> | <action take-backup> | <action unreserve> | <action upgrade-node> | object
   .action.do: string
   .id: string
   .kind: '"step"'
@@ -2447,6 +2458,12 @@ support:
   .file: string
 upgrade:
   .: <plan> | object
+  .problems: array
+  .problems[]: object
+  .problems[].node: null | string
+  .problems[].part: string
+  .problems[].remedy: null | string
+  .problems[].says: string
   .run: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
