@@ -6,11 +6,15 @@ export default class Init extends BaseCommand {
   static override summary = 'Discover a DC/OS cluster or a ZooKeeper ensemble, and create its cluster file.'
   static override description =
     `Finds the other masters and the agents, or the other members, then logs in to each node to learn its name. New SSH host keys are shown to you before they are trusted.
-An existing cluster file is never overwritten.
+With --store and one of --new-age-key, --encrypt-to and --no-encryption, the file is ready for \`dcosctl backup\`. An existing cluster file or key is never overwritten.
 If the control host is lost, --from restores the cluster file and the known hosts from the newest backup. Together with --zookeeper, a new ensemble takes over the id and the backups of an old one.`
   static override examples = [
     '<%= config.bin %> init --master 10.0.0.11 --user core',
     '<%= config.bin %> init --zookeeper zk1.example.com --name solr',
+    {
+      description: 'Ready for encrypted backups into a folder, with a new key:',
+      command: '<%= config.bin %> init --master 10.0.0.11 --store /srv/backups --new-age-key age.key',
+    },
     {
       description: 'With your own key and known_hosts file:',
       command: '<%= config.bin %> init --master m1.example --identity ~/.ssh/dcos --known-hosts ./known_hosts',
@@ -23,9 +27,24 @@ If the control host is lost, --from restores the cluster file and the known host
   static override usage = [
     'init --master HOST [--user USER] [--identity FILE] [--jump HOST]',
     'init --zookeeper HOST [--user USER] [--name NAME] [--from STORE]',
+    'init --master HOST --store STORE --new-age-key FILE',
     'init --from STORE --signer FINGERPRINT [--age-identity FILE]',
   ]
   static override flags = {
+    store: Flags.string({
+      description: 'where backups go: s3://BUCKET/PREFIX, or a directory, which is created if it is missing',
+      helpValue: 'STORE',
+    }),
+    'new-age-key': Flags.string({
+      description: 'with --store: write a new age key to this file, and encrypt backups for it',
+      helpValue: 'FILE',
+    }),
+    'encrypt-to': Flags.string({
+      description: 'with --store: encrypt backups for this public key (age1…); can be repeated',
+      helpValue: 'RECIPIENT',
+      multiple: true,
+    }),
+    'no-encryption': Flags.boolean({ description: "with --store: don't encrypt backups" }),
     from: Flags.string({
       description: 'restore the cluster file from the backups in this store: s3://BUCKET/PREFIX or a directory',
       exclusive: ['master'],
@@ -36,11 +55,11 @@ If the control host is lost, --from restores the cluster file and the known host
       helpValue: 'FINGERPRINT',
     }),
     endpoint: Flags.string({
-      description: 'with --from: URL of an S3 server other than AWS',
+      description: 'with --store or --from: URL of an S3 server other than AWS',
       helpValue: 'URL',
     }),
     region: Flags.string({
-      description: 'with --from: region of the bucket',
+      description: 'with --store or --from: region of the bucket',
       helpValue: 'REGION',
     }),
     'age-identity': Flags.string({
@@ -72,8 +91,9 @@ If the control host is lost, --from restores the cluster file and the known host
   async run() {
     const { flags } = await this.parse(Init)
     const { init } = await import('../src/init/init.ts')
-    const { text, json } = await init(flags, this.config.root, this.tell)
+    const { text, notice, json } = await init(flags, this.config.root, this.tell)
     this.answer(text)
+    if (notice !== undefined && this.jsonEnabled()) this.tell(notice)
     return json
   }
 }

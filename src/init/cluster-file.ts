@@ -1,13 +1,26 @@
 // Writes the first cluster file.
 
 import { existsSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
+import { open, rm } from 'node:fs/promises'
 import { stringify } from 'yaml'
 import { because, wrongUsage } from '../base/errors.ts'
 import { parseClusterFile } from '../config/load.ts'
 import type { DiscoveredCluster } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 import type { Access } from './logins.ts'
+import type { StoreSetting } from './store-flag.ts'
+
+export interface BackupSettings {
+  readonly store: StoreSetting
+  readonly encryption: 'none' | readonly string[]
+}
+
+interface FileOptions {
+  readonly name: string | undefined
+  /** Path of the JSON schema, with which editors complete and check the file. */
+  readonly schema: string
+  readonly backups?: BackupSettings | undefined
+}
 
 /** Call it before asking any questions. @throws DcosctlError USAGE */
 export function refuseExisting(path: string): void {
@@ -22,20 +35,36 @@ export function refuseExisting(path: string): void {
 export async function writeClusterFile(
   path: string,
   found: DiscoveredCluster | (DiscoveredEnsemble & { readonly clusterId: string }),
-  { name, schema }: { readonly name: string | undefined; readonly schema: string },
+  { name, schema, backups }: FileOptions,
 ): Promise<void> {
-  // Editors complete and check the file with this schema.
-  const text = `# yaml-language-server: $schema=${schema}\n${'members' in found ? ensembleFileText(found, found.clusterId, name) : clusterFileText(found, name)}`
+  const isEnsemble = 'members' in found
+  const text = [
+    `# yaml-language-server: $schema=${schema}`,
+    '# The cluster file of dcosctl. Every key is checked; dcosctl says what it does not know.',
+    isEnsemble ? ensembleFileText(found, found.clusterId, name) : clusterFileText(found, name),
+    '# Where backups go, and for whom they are encrypted (age recipients, or the word none):',
+    backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeHints,
+    ...(isEnsemble ? [] : [upgradeHints]),
+  ].join('\n')
   const parsed = parseClusterFile(text)
   if ('findings' in parsed)
     throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parsed.findings)}`)
   await writeNew(path, text)
 }
 
-/** Never overwrites a file. @throws DcosctlError USAGE */
+/** Never overwrites a file, and leaves no half of one. @throws DcosctlError USAGE */
 export async function writeNew(path: string, text: string): Promise<void> {
   try {
-    await writeFile(path, text, { flag: 'wx', mode: 0o600 })
+    const file = await open(path, 'wx', 0o600)
+    try {
+      await file.writeFile(text)
+      await file.sync()
+    } catch (error) {
+      await rm(path, { force: true })
+      throw error
+    } finally {
+      await file.close()
+    }
   } catch (error) {
     throw wrongUsage(`${path} can't be written: ${because(error)}.`)
   }
@@ -48,24 +77,25 @@ export const sshKeys = (access: Access): Partial<Access> => ({
   ...(access.knownHosts.length > 0 ? { knownHosts: [...access.knownHosts] } : {}),
 })
 
-const withHints = (
-  discovered: string,
-): string => `# The cluster file of dcosctl. Every key is checked; dcosctl says what it does not know.
-${discovered}
-# Where backups go, and for whom they are encrypted (age recipients, or the word none):
-# store: { s3: { bucket: my-backups, region: eu-central-1 } }
+const storeHints = `# store: { s3: { bucket: my-backups, region: eu-central-1 } }
 # store: { directory: /srv/backups }
 # encryption: [age1…]
 `
 
+const upgradeHints = `# The node upgrade script that the bootstrap node generated, and how agents are upgraded:
+# upgrade:
+#   scriptUrl: http://bootstrap.example/upgrade/…/dcos_node_upgrade.sh
+#   agents: { atMost: 2, canaries: 1, soak: 5m }
+`
+
 const ensembleFileText = ({ members, access }: DiscoveredEnsemble, id: string, name = 'zookeeper'): string =>
-  withHints(stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: sshKeys(access) }))
+  stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: sshKeys(access) })
 
 function clusterFileText(
   { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
   name: string | undefined,
 ): string {
-  const discovered = stringify({
+  return stringify({
     cluster: { name: name ?? nameFrom(clusterName), id: clusterId },
     masters: masters.map(({ name: its, address, host }) => ({
       name: its,
@@ -76,12 +106,6 @@ function clusterFileText(
     nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
     ssh: sshKeys(access),
   })
-  return `${withHints(discovered)}
-# The node upgrade script that the bootstrap node generated, and how agents are upgraded:
-# upgrade:
-#   scriptUrl: http://bootstrap.example/upgrade/…/dcos_node_upgrade.sh
-#   agents: { atMost: 2, canaries: 1, soak: 5m }
-`
 }
 
 /** Mesos' name of the cluster, with dashes for characters that are not allowed. */

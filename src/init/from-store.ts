@@ -2,6 +2,7 @@
 // Anybody with access to the store may have written there, so nothing is used unless the named
 // signer has signed it.
 
+import { rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { isMap, parseDocument } from 'yaml'
 import { DcosctlError } from '../base/errors.ts'
@@ -46,7 +47,10 @@ const refuse = (code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED', what: string, ...nex
 export async function recoverFromStore(lost: RecoveryOptions, path: string): Promise<RecoveredFiles> {
   const { text, hosts, knownHosts, backup, file } = await controlFiles(lost, path)
   await writeNew(knownHosts, hosts)
-  await writeNew(path, text)
+  await writeNew(path, text).catch(async (error: unknown) => {
+    await rm(knownHosts, { force: true })
+    throw error
+  })
   return { path, knownHosts, backup, cluster: file.cluster.name }
 }
 
@@ -74,7 +78,7 @@ async function controlFiles(lost: RecoveryOptions, path: string) {
     throw refuse(
       'USAGE',
       `--signer ${lost.signer} is not a fingerprint.`,
-      'it begins with SHA256:, as the first backup printed it',
+      'it begins with SHA256:, as init or the first backup printed it',
     )
   const store = await openNamed(lost)
   const cluster = await clusterIn(store, lost.name)

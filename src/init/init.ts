@@ -8,6 +8,8 @@ import { chosenNamePattern } from '../cluster/node-name.ts'
 import { fingerprint } from '../formats/ssh-key.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { signingFor } from '../world/open-store.ts'
+import { type BackupsJson, backupHint, reportBackupSetup } from './backup-report.ts'
+import { applyBackupSetup, type BackupFlags, hasBackupFlags, planBackupSetup } from './backup-setup.ts'
 import { refuseExisting, writeClusterFile } from './cluster-file.ts'
 import { type DiscoveredCluster, discover } from './discover.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
@@ -15,17 +17,26 @@ import { type RecoveryOptions, recoverFromStore, takeOverFromStore } from './fro
 
 type MasterFlag = 'master' | 'zookeeper' | 'user' | 'jump' | 'known-hosts'
 type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'
-type InitFlags = { readonly [flag in MasterFlag | StoreFlag | 'identity' | 'name' | 'config']: string | undefined }
+type InitFlags = {
+  readonly [flag in MasterFlag | StoreFlag | 'identity' | 'name' | 'config']: string | undefined
+} & BackupFlags
 
 interface Created {
   readonly text: string
+  /** The part of the text that you need to read with `--json`, too. */
+  readonly notice?: string
   readonly json:
     | Awaited<ReturnType<typeof recoverFromStore>>
-    | ({ readonly path: string } & Pick<DiscoveredCluster, 'clusterId' | 'masters' | 'agents'>)
-    | ({ readonly path: string; readonly kind: 'zookeeper'; readonly clusterId: string } & Pick<
-        DiscoveredEnsemble,
-        'members'
+    | ({ readonly path: string; readonly backups?: BackupsJson } & Pick<
+        DiscoveredCluster,
+        'clusterId' | 'masters' | 'agents'
       >)
+    | ({
+        readonly path: string
+        readonly kind: 'zookeeper'
+        readonly clusterId: string
+        readonly backups?: BackupsJson
+      } & Pick<DiscoveredEnsemble, 'members'>)
 }
 
 const next = 'Next, check the cluster:  dcosctl check'
@@ -37,23 +48,43 @@ export async function init(flags: InitFlags, root: string, say: (text: string) =
   refuseExisting(path)
   if (name !== undefined && !chosenNamePattern.test(name))
     throw wrongUsage(`--name ${name} is not a name: use letters, digits, dots and dashes.`)
+  if (flags.from !== undefined && hasBackupFlags(flags))
+    throw wrongUsage(
+      '--from takes the store and the encryption from the backup.',
+      'leave out --store, --new-age-key, --encrypt-to and --no-encryption',
+    )
   const lost = await storeNamed(flags)
   if (master === undefined) return onNewControlHost(lost, flags, path)
+  const backups = await planBackupSetup(flags, path)
   const expected = zookeeper === undefined ? 'dcos' : 'zookeeper'
   const found = await discover({ ...loginTo(master, flags), expected, newKnownHosts: `${path}.known_hosts` }, say)
-  const options = { name, schema: resolve(root, 'runbooks/cluster-file.schema.json') }
-  if ('members' in found) {
-    if (lost) return takeOver(lost, path, found)
-    const clusterId = randomUUID()
-    await writeClusterFile(path, { ...found, clusterId }, options)
-    return createdEnsemble(path, clusterId, found, next)
+  if (lost) {
+    if ('members' in found) return takeOver(lost, path, found)
+    throw wrongUsage(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
   }
-  if (lost) throw wrongUsage(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
-  await writeClusterFile(path, found, options)
-  const { masters, agents, clusterId } = found
+  const cluster = 'members' in found ? { ...found, clusterId: randomUUID() } : found
+  const schema = resolve(root, 'runbooks/cluster-file.schema.json')
+  const write = () => writeClusterFile(path, cluster, { name, schema, backups })
+  const { text, json } =
+    'members' in cluster ? createdEnsemble(path, cluster.clusterId, cluster) : createdCluster(path, cluster)
+  if (!backups) {
+    await write()
+    return { text: [text, next, backupHint].join('\n'), json }
+  }
+  await applyBackupSetup(backups, write)
+  const report = await reportBackupSetup(backups)
+  const config = path === resolve('dcosctl.yaml') ? '' : ` --config ${quoteIfNeeded(path)}`
+  return {
+    text: [text, report.text, `Next, take the first backup:  dcosctl backup${config}`].join('\n'),
+    notice: report.text,
+    json: { ...json, backups: report.json },
+  }
+}
+
+function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
   const names = masters.map(node => node.name).join(', ')
   return {
-    text: `Created ${path}: ${counted(masters.length, 'master')} (${names}), ${counted(agents.length, 'agent')}.\n${next}`,
+    text: `Created ${path}: ${counted(masters.length, 'master')} (${names}), ${counted(agents.length, 'agent')}.`,
     json: { path, clusterId, masters, agents },
   }
 }
@@ -73,10 +104,12 @@ async function storeNamed({
   endpoint,
   region,
   name,
+  store: newStore,
   'age-identity': identity,
 }: InitFlags): Promise<RecoveryOptions | undefined> {
   if (from === undefined) {
-    if ((signer ?? endpoint ?? region ?? identity) !== undefined) throw nameOne()
+    const bucketFlag = newStore === undefined ? (endpoint ?? region) : undefined
+    if ((signer ?? bucketFlag ?? identity) !== undefined) throw nameOne()
     return undefined
   }
   const store = { from, endpoint, region, identity, name }
@@ -85,7 +118,7 @@ async function storeNamed({
   if (own.is === 'usable') return { ...store, signer: fingerprint(own.key.publicKey) }
   throw wrongUsage(
     '--from needs to know who signed the backups.',
-    'add the fingerprint that the first backup printed:  --signer SHA256:…',
+    'add the fingerprint that init or the first backup printed:  --signer SHA256:…',
   )
 }
 
@@ -106,12 +139,13 @@ async function takeOver(lost: RecoveryOptions, path: string, found: DiscoveredEn
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
     `Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${quoteIfNeeded(path)}`,
   ]
-  return createdEnsemble(path, file.cluster.id, found, lines.join('\n'))
+  const { text, json } = createdEnsemble(path, file.cluster.id, found)
+  return { text: [text, ...lines].join('\n'), json }
 }
 
-const createdEnsemble = (path: string, clusterId: string, { members }: DiscoveredEnsemble, after: string): Created => ({
-  text: `Created ${path}: ZooKeeper with ${counted(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).\n${after}`,
-  json: { path, kind: 'zookeeper', clusterId, members },
+const createdEnsemble = (path: string, clusterId: string, { members }: DiscoveredEnsemble) => ({
+  text: `Created ${path}: ZooKeeper with ${counted(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
+  json: { path, kind: 'zookeeper' as const, clusterId, members },
 })
 
 /** People type `core@m1`, as they do for ssh, or paste `zk1:2181,zk2:2181/solr` from a client. */

@@ -71,14 +71,14 @@ test('no znode, file, process, unit, task or setting differs afterwards', {
   for (const { name } of lab.description.nodes) await onNode(lab, name, `systemctl stop '*.timer'`)
   await untilWell(operator, 180)
   const { user, identityFile, knownHostsFile } = lab.description.ssh
-  const init = `init --master ${user}@${lab.node('m1').address} --identity ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml`
+  const init = `init --master ${user}@${lab.node('m1').address} --identity ${identityFile} --known-hosts ${knownHostsFile} --config found.yaml --store backups --new-age-key age.key`
   // The first login and the first check must count too, so nothing of dcosctl may be there yet.
   const before = await stateAfterLogouts(lab)
   expect([...before].filter(line => /^znode .*"\/dcosctl|^\w+ file \S*dcosctl(?!-lab)/.test(line))).toEqual([])
   expect(promised).toContain('check --all')
 
-  for (const line of promised) {
-    const { exit, stderr } = await operator.dcosctl((line.startsWith('init ') ? init : line).split(' '), {
+  for (const line of [init, ...promised]) {
+    const { exit, stderr } = await operator.dcosctl(line.split(' '), {
       timeout: 200,
     })
     expect([0, 3], `${line}: ${stderr}`).toContain(exit)

@@ -1,6 +1,6 @@
 // The control host is lost, and ZooKeeper with it: what a new host gets back from the store alone, and from whom it takes it.
 // @module-tag slow
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { expect, test, vi } from 'vitest'
@@ -103,4 +103,16 @@ test('nothing is written from backups that the named signer did not sign', async
   await expect(init(fingerprint(ownKey.publicKey))).rejects.toThrow('None of the 2 backups of orchard')
   await expect(init('SHA256:short')).rejects.toMatchObject({ code: 'USAGE' })
   expect(readdirSync(folder)).toEqual(['age.key'])
+})
+
+test("if the cluster file can't be written, the known hosts don't stay in the way of the next try", async () => {
+  const root = scratch()
+  await take(directoryStore(root), monday, '192.0.2.1', ownKey)
+  const { config, init } = await newHost({ from: root, endpoint: undefined })
+  writeFileSync(config, 'appeared meanwhile')
+
+  await expect(init(fingerprint(ownKey.publicKey))).rejects.toThrow("can't be written")
+
+  rmSync(config)
+  expect(await init(fingerprint(ownKey.publicKey))).toMatchObject({ backup: monday })
 })

@@ -1730,6 +1730,12 @@ init:
   .agents[].host: string
   .agents[].name: string
   .backup: string
+  .backups: object
+  .backups.newAgeKey: null | string
+  .backups.recipients: array
+  .backups.recipients[]: string
+  .backups.signer: null | string
+  .backups.store: string
   .cluster: string
   .clusterId: string
   .kind: '"zookeeper"'
