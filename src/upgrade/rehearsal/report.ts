@@ -8,7 +8,7 @@ import { ranges } from '../../plan/ranges.ts'
 import type { NodeName, Part, PartId } from '../../plan/types.ts'
 import { points, textColumns, wrap } from '../../plan/wrap.ts'
 
-export interface Problem {
+interface Problem {
   readonly part: PartId
   /** Null if it is not about one node. */
   readonly node: NodeName | null
