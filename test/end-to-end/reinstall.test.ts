@@ -139,7 +139,7 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
 
   test('a master that loses its power halfway is installed again', async () => {
     const typed = drive(operator, 'node reinstall m3 --confirm lab'.split(' '))
-    await until('the installer is at work', 90, () => typed.output.includes('Setting and starting'), 20)
+    await until('the installer is at work', 90, () => typed.output.includes('starting the setup unit'), 20)
     await lab.node('m3').powerCut()
     await lab.node('m3').boot()
     // 24: its ZooKeeper had the lock's session. Then the first resume finds the failed try.

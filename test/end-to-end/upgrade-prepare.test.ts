@@ -75,7 +75,7 @@ describe('an upgrade whose bundle dcosctl prepares', unless(labUnavailable({ s3:
 
     const ended = await operator.dcosctl([...prepare, ...confirm])
 
-    expectEnding(ended, { exit: 4, says: ["telemetry_enabled: Must be one of 'true', 'false'"] })
+    expectEnding(ended, { exit: 4, says: ['telemetry_enabled: maybe is neither true nor false'] })
     expect(await served()).toEqual(oldFiles)
     expect(await folderOfAuthority()).toBe(genconf)
   })

@@ -46,7 +46,10 @@ describe('the upgrade script', unless(why), () => {
     )
 
   test('an agent is upgraded once, and refuses the script from then on', async () => {
-    expect(await script('a1')).toMatchObject({ exit: 0, stdout: 'Upgrading DC/OS agent 2.1.1 -> 2.2.1\n' })
+    expect(await script('a1')).toMatchObject({
+      exit: 0,
+      stdout: 'slave: replacing the packages of 2.1.1 with those of 2.2.1\n',
+    })
     expect(await version('a1')).toBe('2.2.1')
     expect(await on('a1', 'systemctl is-active dcos-mesos-slave; ls /opt/mesosphere/install_progress 2>&1')).toMatch(
       /^active\nls: cannot access/,
@@ -56,7 +59,7 @@ describe('the upgrade script', unless(why), () => {
 
     expect(await script('a1')).toMatchObject({
       exit: 1,
-      stdout: 'ERROR: Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found on node: 2.2.1\n',
+      stdout: 'Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. This node has 2.2.1.\n',
     })
     expect(await executions('a1')).toBe(1)
   })

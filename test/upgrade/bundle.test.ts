@@ -218,7 +218,7 @@ describe('generating', needs, () => {
   })
 
   test.each([
-    [{ exhibitor_tls_required: true }, '2.2.1', /^Failed to bootstrap Exhibitor TLS; .*generated no script/],
+    [{ exhibitor_tls_required: true }, '2.2.1', /^No certificates for Exhibitor; .*generated no script/],
     [{ cluster_docker_credentials: 'sesame' }, '2.2.1', /^cluster_docker_credentials: \(see the log\); the installer/],
     [{}, '2.1.2', /^the installer is DC\/OS 2.2.1, not 2.1.2$/],
   ])('with %j for %s fails, and leaves no bundle', async (changes, to, words) => {

@@ -16,12 +16,12 @@ interface Upgrade {
 export async function upgradeScript({ from, to, bootstrapUrl, packages }: Upgrade): Promise<string> {
   const template = await readFile(new URL('node-files/dcos_node_upgrade.sh', import.meta.url), 'utf8')
   const values: Readonly<Record<string, string>> = {
-    dcos_image_commit: imageCommit(to),
-    generation_date: new Date().toISOString(),
-    bootstrap_url: bootstrapUrl,
-    cluster_packages: packages.map(({ id }) => id).join(' '),
-    installed_cluster_version: from,
-    installer_version: to,
+    commit: imageCommit(to),
+    time: new Date().toISOString(),
+    url: bootstrapUrl,
+    packages: packages.map(({ id }) => id).join(' '),
+    from,
+    to,
   }
   return template.replaceAll(/\{\{ (\w+) \}\}/g, (_, name: string) => values[name] ?? '')
 }

@@ -13,9 +13,9 @@ interface Bundle {
 export async function installScript({ version, bootstrapUrl, packages }: Bundle): Promise<string> {
   const template = await readFile(new URL('node-files/dcos_install.sh', import.meta.url), 'utf8')
   const values: Readonly<Record<string, string | undefined>> = {
-    dcos_image_commit: imageCommit(version),
-    generation_date: new Date().toISOString(),
-    bootstrap_url: bootstrapUrl,
+    commit: imageCommit(version),
+    time: new Date().toISOString(),
+    url: bootstrapUrl,
     cluster_packages: packages.map(({ id }) => id).join(' '),
     pkgpanda: packages.find(({ name }) => name === 'pkgpanda')?.id,
     target_unit: dcosTarget,

@@ -25,20 +25,18 @@ function validate(settings: Settings): void {
   const { bootstrap_url: url, telemetry_enabled: telemetry = true, cluster_docker_credentials: credentials } = settings
   const errors = [
     ...['bootstrap_url', 'cluster_name', 'exhibitor_storage_backend', 'master_discovery'].map(
-      key => !(key in settings) && `${key}: Must set ${key}, no way to calculate value.`,
+      key => !(key in settings) && `${key}: is missing, and has no default`,
     ),
-    String(url).endsWith('/') && "bootstrap_url: Must not end in a '/'",
-    !/^(true|false)$/.test(String(telemetry)) &&
-      `telemetry_enabled: Must be one of 'true', 'false'. Got '${telemetry}'.`,
+    String(url).endsWith('/') && 'bootstrap_url: ends with a slash',
+    !/^(true|false)$/.test(String(telemetry)) && `telemetry_enabled: ${telemetry} is neither true nor false`,
     typeof credentials === 'string' &&
       !credentials.startsWith('{') &&
-      `cluster_docker_credentials: Must be valid JSON. Got: ${credentials}`,
-    !existsSync('genconf/ip-detect') && 'ip_detect_contents: ip-detect script `genconf/ip-detect` must exist',
+      `cluster_docker_credentials: ${credentials} is not JSON`,
+    !existsSync('genconf/ip-detect') && 'ip_detect_contents: there is no genconf/ip-detect',
   ].filter(error => error !== false)
   if (errors.length > 0) end(1, errors)
   // backend.py returns what its logger returns, so this is exit 0.
-  if (settings.exhibitor_tls_required === true)
-    end(0, ['Failed to bootstrap Exhibitor TLS', '1: Exhibitor security is disabled'])
+  if (settings.exhibitor_tls_required === true) end(0, ['No certificates for Exhibitor', '1: its TLS is switched off'])
 }
 
 function configured({ name, id, files }: Package, config: string): Package {
@@ -67,7 +65,7 @@ function makeAuthority(): void {
 
 async function generate(): Promise<void> {
   const settings: Settings = parse(readFileSync('genconf/config.yaml', 'utf8'), { version: '1.1' })
-  console.error('Generating configuration files...')
+  console.error('reading config.yaml')
   validate(settings)
   if (settings.exhibitor_tls_enabled === true) makeAuthority()
   // As gen/util.py does, from 1.10 to 2.2: every folder from here on has mode 0777.

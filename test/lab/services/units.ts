@@ -100,13 +100,20 @@ export function unitFile(name: string): string {
 /** Wanted by dcos.target like its timer, so that it also runs, and fails, before the other units do. `runner`: the program. */
 export const poststartService = (runner: string): string =>
   [
-    ...['[Unit]', 'Description=DC/OS Poststart Checks (simulated)', '[Service]'],
+    ...['[Unit]', 'Description=Runs the checks of this node (simulated)', '[Service]'],
     `ExecStart=/opt/mesosphere/bin/dcos-shell ${runner} check node-poststart`,
     '',
   ].join('\n')
 
 export const poststartTimer = [
-  ...['[Unit]', 'Description=DC/OS Checks Timer (simulated)', '[Timer]', 'OnCalendar=minutely', 'AccuracySec=10', ''],
+  ...[
+    '[Unit]',
+    'Description=Repeats the checks of this node (simulated)',
+    '[Timer]',
+    'OnCalendar=minutely',
+    'AccuracySec=10',
+    '',
+  ],
 ].join('\n')
 
 /** Started at boot; wants every unit linked in /etc/systemd/system/dcos.target.wants. */
@@ -114,7 +121,7 @@ export const dcosTarget = ['[Unit]', 'Description=DC/OS (simulated services)', '
 
 /** At boot, beside dcos.target and without an order. It can finish a package swap that was cut off before anything was moved. */
 export const dcosSetup = [
-  ...['[Unit]', 'Description=Pkgpanda: Specialize DC/OS for this host (simulated)'],
+  ...['[Unit]', 'Description=Sets up the packages of DC/OS (simulated)'],
   ...['Requires=dcos-download.service', 'After=dcos-download.service'],
   ...['[Service]', 'Type=oneshot', 'EnvironmentFile=/opt/mesosphere/environment'],
   ...['ExecStart=/opt/mesosphere/bin/pkgpanda setup --no-block-systemd', ''],
@@ -123,7 +130,7 @@ export const dcosSetup = [
 /** For a host without packages. The bootstrap host no longer has what it was first installed from. */
 export const dcosDownload = (bootstrapUrl: string): string =>
   [
-    ...['[Unit]', 'Description=Pkgpanda: Download DC/OS to this host (simulated)'],
+    ...['[Unit]', 'Description=Fetches the first packages of DC/OS (simulated)'],
     'ConditionPathExists=!/opt/mesosphere/active/',
     ...['[Service]', 'Type=oneshot'],
     `ExecStartPre=/usr/bin/curl -fsSo /tmp/bootstrap.tar.xz ${bootstrapUrl}/bootstrap/first.bootstrap.tar.xz`,

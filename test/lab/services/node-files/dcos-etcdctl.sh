@@ -3,18 +3,17 @@
 # And `diagnostic`, for which every master is a healthy member.
 set -eu
 if [ "${1:-}" = diagnostic ]; then
-    printf 'cmd `%s`, exit status: `0`, stdout: `%s`, stderr: `None`\n\n' \
-        'endpoint health' "http://$(cat /etc/lab/address):2379 is healthy: simulated by the dcosctl lab" \
-        'member list -w json' "$(jq -c '{members: [.masters[] | {name: ("etcd-" + .address)}]}' /etc/lab/node.json)"
+    echo "http://$(cat /etc/lab/address):2379 is healthy: simulated by the dcosctl lab"
+    echo "members: $(jq -c '{members: [.masters[] | {name: ("etcd-" + .address)}]}' /etc/lab/node.json)"
     exit
 fi
 [ "${1:-}" = backup ] && [ $# -eq 2 ] || { echo 'simulated by the dcosctl lab: usage: dcos-etcdctl backup FILE' >&2; exit 2; }
-[ -e "$2" ] && { echo "dcos-etcdctl backup: error: argument backup_path: $2 already exists" >&2; exit 2; }
-echo "Backing up etcd into $2 (simulated by the dcosctl lab)"
+[ -e "$2" ] && { echo "$2 is there already" >&2; exit 2; }
+echo "taking a snapshot (simulated by the dcosctl lab)"
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 head -c 8192 /dev/zero >"$folder/pages"
 digest=$(sha256sum <"$folder/pages" | cut -c1-64 | sed 's/../\\x&/g')
 { cat "$folder/pages"; printf '%b' "$digest"; } >"$folder/etcd_snapshot.db"
 tar -czf "$2" -C "$folder" etcd_snapshot.db
-echo "etcd snaptshot is archieved under $2"
+echo "wrote $2"

@@ -4,7 +4,7 @@ set -e
 home=/var/lib/dcos/exhibitor
 usage() { echo 'usage: dcos-zk backup NEW.tar.gz [-t DIR] [-v] | dcos-zk restore TAR [-t DIR] [-v]'; exit 2; }
 
-[ "$(id -u)" -eq 0 ] || { echo 'This program must be run as root.'; exit 1; }
+[ "$(id -u)" -eq 0 ] || { echo 'only root can do this'; exit 1; }
 what=$1 archive=$2 temporary=/tmp
 [ $# -ge 2 ] || usage
 shift 2
@@ -18,7 +18,7 @@ done
 
 # The pid file stays when Exhibitor stops; without it the real program ends with an unhandled exception.
 [ -e "$home/zk.pid" ] || { echo "FileNotFoundError: $home/zk.pid" >&2; exit 1; }
-if kill -0 "$(cat "$home/zk.pid")" 2>/dev/null; then echo 'ZooKeeper must not be running. Aborting.'; exit 1; fi
+if kill -0 "$(cat "$home/zk.pid")" 2>/dev/null; then echo 'stop ZooKeeper first'; exit 1; fi
 
 copy=$(mktemp -d "$temporary/dcos-zk.XXXXXX")
 case $what in

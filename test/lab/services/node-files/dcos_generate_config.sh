@@ -5,10 +5,7 @@
 # Where the real one runs a container, this runs installer-container.ts.
 set -euo pipefail
 
-if ! docker version &>/dev/null; then
-    echo 'docker should be installed and running. Aborting.' >&2
-    exit 1
-fi
+docker version &>/dev/null || { echo 'the installer needs a Docker that answers' >&2; exit 1; }
 
 # Whatever it is asked, it writes into the current folder and ends the certificate service.
 image=dcos-genconf.simulated.tar
@@ -16,14 +13,13 @@ if [ ! -f $image ]; then
     tail -n 1 "$0" >$image
     echo $image
 fi
-mkdir -p genconf/state
+[ -d genconf/state ] || mkdir -p genconf/state
 for pid in $(pidof dcos-bootstrap-ca); do kill "$pid"; done
 
 {{ container }} $image "$@"
 
-if [ -d genconf/ca ]; then
-    echo 'Starting DC/OS Bootstrap CA service in the background'
-    genconf/bin/dcos-bootstrap-ca -d genconf/ca/ serve </dev/null &>/dev/null &
-fi
+[ -d genconf/ca ] || exit 0
+echo 'the certificate service is started again'
+genconf/bin/dcos-bootstrap-ca -d genconf/ca/ serve </dev/null &>/dev/null &
 exit 0
 #EOF#

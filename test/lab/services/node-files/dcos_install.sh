@@ -1,10 +1,9 @@
 #!/bin/bash
 # Simulated by the dcosctl lab: installs DC/OS on a node. Options, refusals and order: dcos/dcos gen/build_deploy/bash.py.
 # Not simulated: the checks of Docker, SELinux, ports and file systems, and the restart of Docker.
-#
-# Metadata:
-#   dcos image commit: {{ dcos_image_commit }}
-#   generation date: {{ generation_date }}
+# Of its text, only what dcosctl parses is kept: the next line, the options, FAIL, and how setup-flags are written.
+#   dcos image commit: {{ commit }}
+# Made at {{ time }}.
 set -euo pipefail
 root=/opt/mesosphere
 systemd=/etc/systemd/system
@@ -16,36 +15,36 @@ for argument; do
         -d | --disable-preflight) checks=false ;;
         -p | --preflight-only) installs=false ;;
         --no-block-dcos-setup) block=--no-block ;;
-        -*) fail "Usage: $0 [--disable-preflight|--preflight-only] <roles>" ;;
+        -*) fail "unknown option $argument" ;;
         *) role=$argument ;;
     esac
 done
-[ "$(id -u)" = 0 ] || fail 'This script must be run as root'
-[ -n "$role" ] || fail 'Atleast one role name must be specified'
+[ "$(id -u)" = 0 ] || fail 'only root can install a node'
+[ -n "$role" ] || fail 'name the role of this node'
 
 if $checks; then
-    echo 'Running preflight checks'
+    echo 'preflight'
     if [ -d $systemd/dcos.target.wants ] || [ -n "$(ls -A $root 2>/dev/null)" ]; then
-        fail 'Checking if DC/OS is already installed: FAIL (Currently installed)'
+        fail 'no DC/OS here yet: FAIL'
     fi
     passed=true
     for program in xz curl bash tar systemd-notify; do
         if command -v $program >/dev/null; then result=PASS; else result=FAIL passed=false; fi
-        echo "Checking if $program is installed and in PATH: $result"
+        echo "the program $program is there: $result"
     done
-    case $role in master | slave | slave_public) ;; *) echo "FAIL Invalid role $role."; passed=false ;; esac
-    $passed || fail 'Preflight checks failed. Exiting installation. Please consult product documentation'
+    case $role in master | slave | slave_public) ;; *) echo "$role is a role: FAIL"; passed=false ;; esac
+    $passed || fail 'nothing was installed'
 fi
 $installs || exit 0
 
 echo "$(date -u +%FT%TZ) $role" >>/var/lib/lab/install-executions
-echo 'Configuring DC/OS'
+echo 'writing the role and the setup flags'
 mkdir -p /etc/mesosphere/{roles,setup-flags}
-touch "/etc/mesosphere/roles/$role"
-echo '{{ bootstrap_url }}' >/etc/mesosphere/setup-flags/repository-url
+: >"/etc/mesosphere/roles/$role"
+echo '{{ url }}' >/etc/mesosphere/setup-flags/repository-url
 echo '{{ cluster_packages }}' | jq -Rc 'split(" ")' >/etc/mesosphere/setup-flags/cluster-package-list
 
-echo 'Setting and starting DC/OS'
+echo 'starting the setup unit'
 echo '{{ target_unit }}' >$systemd/dcos.target
 echo '{{ download_unit }}' >$systemd/dcos-download.service
 echo '{{ setup_unit }}' >$systemd/dcos-setup.service
@@ -55,7 +54,7 @@ systemctl daemon-reload
 # In place of dcos-download.service and its archive. Like that, it does nothing beside old packages.
 if [ ! -e $root/active ]; then
     mkdir -p $root
-    curl -fsS '{{ bootstrap_url }}/packages/pkgpanda/{{ pkgpanda }}.tar.xz' | tar -xJ -C $root ./bin
+    curl -fsS '{{ url }}/packages/pkgpanda/{{ pkgpanda }}.tar.xz' | tar -xJ -C $root ./bin
     mkdir $root/active
     touch $root/environment $root/bootstrap
 fi

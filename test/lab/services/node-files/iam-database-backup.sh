@@ -1,8 +1,8 @@
 #!/bin/bash
 # Simulated: the real one asks CockroachDB. The dump on stdout, its log on stderr (dcos/dcos packages/cockroach/extra).
-echo "[INFO] My internal IP address is \`$(/opt/mesosphere/bin/detect_ip)\`" >&2
-echo '[INFO] Dump iam database (simulated by the dcosctl lab)' >&2
-[ -e /var/lib/lab/faults/iam-dump-fails ] && { echo '[ERROR] Failed to dump database.' >&2; exit 1; }
+echo "[INFO] asking CockroachDB on $(/opt/mesosphere/bin/detect_ip)" >&2
+echo '[INFO] dumping (simulated by the dcosctl lab)' >&2
+[ -e /var/lib/lab/faults/iam-dump-fails ] && { echo '[ERROR] CockroachDB gave no dump' >&2; exit 1; }
 [ -e /var/lib/lab/faults/iam-dump-empty ] && exit 0
 cat <<'SQL'
 -- simulated by the dcosctl lab
@@ -24,4 +24,4 @@ CREATE TABLE acls (
 	FAMILY "primary" (id, rid)
 );
 SQL
-echo '[INFO] Database successfully dumped.' >&2
+echo '[INFO] the dump is complete' >&2

@@ -27,7 +27,7 @@ fetch() {
         mkdir -p "$new"
         curl -fsS --retry 3 "$url/packages/${id%%--*}/$id.tar.xz" | tar -xJ -C "$new" || fail "package $id could not be fetched from $url"
         mv "$new" "$root/packages/$id"
-        echo "Fetched: $id"
+        echo "got $id"
     done
 }
 
@@ -84,7 +84,7 @@ swap() { # stage, options of systemctl
     local stage="$1" name unit
     shift
     for name in $names; do
-        [ -e "$name.new" ] || fail "ValueError: Unable to swap active packages. Needed file $name.new doesn't exist."
+        [ -e "$name.new" ] || fail "no swap without $name.new"
     done
     if [ "$stage" = archive ]; then
         progress archive
