@@ -23,8 +23,8 @@ export interface ReinstallOptions {
   readonly cluster: DcosPlan['cluster']
   readonly masters: readonly NodeName[]
   readonly install: ActionOf<'install-node'>
-  /** Those of the masters, if they all have the same. They contain the configuration. */
-  readonly packages: string | undefined
+  /** SHA-256 of the ids of the script's packages. They contain the configuration. */
+  readonly packages: string
   /** What does not come back, a line each. */
   readonly losses: readonly string[]
   readonly notes: readonly string[]
@@ -159,7 +159,7 @@ const installStep = ({ install }: ReinstallOptions) =>
   step('node', `Install DC/OS ${install.version} on ${install.node}`, install)
 
 const isHealthy = ({ install, packages, patience }: ReinstallOptions, role: 'master' | 'agent') =>
-  nodeIsHealthy(install.node, role, { version: () => install.version, ...(packages && { packages }) }, patience[role])
+  nodeIsHealthy(install.node, role, { version: () => install.version, packages }, patience[role])
 
 const planOf = (
   { cluster, install, losses, notes, accepted }: ReinstallOptions,

@@ -105,6 +105,8 @@ export interface FakeNode {
   checks: { 'node-poststart': string; cluster: string }
   /** The upgrade script as the bootstrap server gives it to this node; undefined: curl fails. */
   script: string | undefined
+  /** What it gets from these URLs instead; undefined: curl fails. */
+  served: Readonly<Record<string, string | undefined>>
   /** Hex digest of what it gets from the bootstrap server; undefined: curl fails. */
   scriptDigest: string | undefined
   /** What a stream gives, by a word of its script; the first that fits. */
@@ -153,6 +155,7 @@ export function fakeNode(
       cluster: '{"status":0,"checks":{}}',
     },
     script: undefined,
+    served: {},
     scriptDigest: 'ab'.repeat(32),
     streams: [],
     host: {
@@ -207,8 +210,9 @@ function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunO
     return said(`${node.scriptDigest}  -\n`)
   }
   if (script.startsWith('curl -fsSL ')) {
-    if (node.script === undefined) return { exit: 22, stdout: '', stderr: 'curl: (22) error: 404\n' }
-    return said(node.script)
+    const url = options.args?.[0] ?? ''
+    const text = url in node.served ? node.served[url] : node.script
+    return text === undefined ? { exit: 22, stdout: '', stderr: 'curl: (22) error: 404\n' } : said(text)
   }
   throw new Error(`the fake ${node.name} does not know this script: ${script.slice(0, 60)}`)
 }

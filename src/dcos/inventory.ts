@@ -12,10 +12,11 @@ const ownFiles = [
   'etc/mesosphere/mesos',
 ].map(path => `/${path}`)
 
+/** The URL is that of the running configuration: no upgrade changes `setup-flags/repository-url`. */
 export const inventoryScript = `${sayFunction}
 exec 2>/dev/null
 say commit "$(grep '"dcos-image-commit"' /${versionFile} | cut -d '"' -f 4)"
-say bootstrap "$(cat /etc/mesosphere/setup-flags/repository-url)"
+say bootstrap "$(grep '^ *"bootstrap_url":' /opt/mesosphere/etc/expanded.config.json | cut -d '"' -f 4)"
 say resolvers "$(sed -n 's/^RESOLVERS=//p' /opt/mesosphere/etc/dns_config | tr , ' ')"
 say own "$(ls -d ${ownFiles.join(' ')})"
 say programs "$(ls -A /opt/mesosphere | head -n 1)"

@@ -18,14 +18,18 @@ export function versionsOfScript(text: string): ScriptVersions | undefined {
 export function packagesOfScript(text: string): string | undefined {
   const [, words] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
   const ids = words?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
-  return ids.length > 0 ? digestOf(`${ids.toSorted().join('\n')}\n`) : undefined
+  return ids.length > 0 ? hashPackageIds(ids) : undefined
 }
 
 /** Prints the SHA-256 of the ids of the active packages, one in a line (dcos/dcos pkgpanda). */
 export const activePackagesScript =
   "readlink /opt/mesosphere/active/* 2>/dev/null | sed 's,.*/,,' | LC_ALL=C sort | sha256sum | cut -d ' ' -f 1"
 
-const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex')
+/** Returns what `activePackagesScript` prints on a node with exactly these packages. */
+export const hashPackageIds = (ids: readonly string[]): string =>
+  createHash('sha256')
+    .update(`${ids.toSorted().join('\n')}\n`)
+    .digest('hex')
 
 interface Runs {
   run(

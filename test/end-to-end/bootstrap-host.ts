@@ -1,7 +1,6 @@
 // Makes the lab's first master a bootstrap host: the bundle that is installed, and a newer installer.
-import { parse } from 'yaml'
 import type { Lab } from '../lab/lab.ts'
-import { installerOf, userConfig } from '../lab/services/installer.ts'
+import { installerOf } from '../lab/services/installer.ts'
 import { packagesOf } from '../lab/services/packages.ts'
 import { newestVersion } from '../lab/services/upgrade-script-path.ts'
 import { mastersOf, onNode } from './lab-cluster.ts'
@@ -30,7 +29,5 @@ export async function setUpBootstrapHost(lab: Lab): Promise<{ host: string; genc
   )
   // These two were there before; the installer would have made them like its other folders.
   await onNode(lab, 'm1', `chmod 777 ${genconf}/serve ${genconf}/serve/bootstrap`)
-  const running = userConfig(parse(await onNode(lab, 'm1', `cat ${genconf}/config.yaml`)))
-  for (const master of masters) await put(master, '/opt/mesosphere/etc/user.config.full.yaml', running)
   return { host: lab.node('m1').address, genconf }
 }

@@ -11,8 +11,11 @@ import { showHostKeys } from '../../src/ssh/errors.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos } from '../lab/real-mesos/install.ts'
+import { buildLabPackages, buildPackageList } from '../lab/services/genconf.ts'
+import { installScript as labInstallScript } from '../lab/services/install-script.ts'
 import { upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
 import { unless } from '../needs.ts'
+import { genconf } from './bootstrap-host.ts'
 import { mastersOf, onNode } from './lab-cluster.ts'
 import { clusterFileOf, type Operator, operatorOf, untilWell } from './operator.ts'
 import { all, drive } from './run-story.ts'
@@ -89,6 +92,23 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
 
     expect(await type(`node reinstall m2 ${empty} --plan`)).toContain('What m2 does not get back')
     expect(await on('m2', 'ls /var/lib /opt /etc')).not.toMatch(/dcos|mesosphere/)
+  })
+
+  test("it is refused with the script of another cluster's configuration", async () => {
+    const { version, bootstrapUrl } = lab.description
+    const packages = await buildLabPackages({ version, bootstrapUrl, masters: [{ address: '10.77.0.99' }] })
+    const list = buildPackageList(packages)
+    const serve = (path: string, input: string) =>
+      lab.node('m1').exec(`install -D -m 644 /dev/stdin ${genconf}/serve${path}`, { input })
+    await serve('/other/dcos_install.sh', await labInstallScript({ version, bootstrapUrl, packages }))
+    await serve(list.path, list.content)
+
+    const said = await type(
+      `node reinstall m2 ${empty} --script-url ${bootstrapUrl}/other/dcos_install.sh --confirm lab`,
+      10,
+    )
+
+    expect(said).toContain('installs other packages than those on m1 and m3')
   })
 
   test('it gets the sudo password only after it was accepted', async () => {

@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { reservedFor } from '../frameworks/reserved.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { userConfig } from '../lab/services/genconf.ts'
 import { newSetting, upgradeScriptPath } from '../lab/services/upgrade-script-path.ts'
 import { unless } from '../needs.ts'
 import { appsOf, onNode } from './lab-cluster.ts'
@@ -200,7 +201,7 @@ describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
       const ended = await operator.dcosctl(['upgrade', '--script-url', url, ...accepted], { timeout: 240 })
       expect(ended, `${time}: ${ended.stderr}`).toMatchObject({ exit: 0 })
       expect(ended.stdout).toContain(`Install a new configuration of DC/OS ${version} on ${name()}: finished`)
-      for (const text of await settings()) expect(text).toContain(newSetting)
+      for (const text of await settings()) expect(text).toContain(userConfig(newSetting))
       expect((await executions()).map(Number)).toEqual([1, 1, 1])
     }
   })

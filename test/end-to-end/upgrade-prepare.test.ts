@@ -129,7 +129,9 @@ describe('an upgrade whose bundle dcosctl prepares', unless(labUnavailable({ s3:
     await configure('dns_search: other.example')
     scriptUrl = await prepared()
     await lab.fault('script-does-nothing', 'a1')
-    expect((await operator.dcosctl([...upgrade(), ...confirm], { timeout: 240 })).stderr).toContain('is paused')
+    const paused = await operator.dcosctl([...upgrade(), ...confirm], { timeout: 240 })
+    expect(paused.stderr).toContain('is paused')
+    expect(paused.stderr).toContain('Masters done: m1')
     const config = (await onHost('basename $(readlink /opt/mesosphere/active/dcos-config)')).trim()
     expect((await served())[3]).not.toContain(config)
 

@@ -10,14 +10,31 @@ import { planReinstall, type ReinstallFlags } from '../../src/nodes/reinstall/pl
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
 import { planText } from '../../src/plan/text.ts'
 import { reportRun } from '../../src/runs/report.ts'
+import { sha256 } from '../../src/store/bytes.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { forgetSharedAnswers } from '../../src/survey/shared-answer.ts'
+import { lookAtScript } from '../../src/world/node-script.ts'
 import { verdictOf } from '../checks/verdict.ts'
 import type { FakeNode } from '../fake-node.ts'
 import { type FakeWorld, fakeWorld, type Size } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'
 
-const installer = (commit: string) => `#!/bin/bash\n#   dcos image commit: ${commit}\n# --disable-preflight\n`
+const [ours, theirs] = ['ours', 'theirs'].map(id => [`dcos-config--setup_${id}`, 'mesos--1']) as [string[], string[]]
+const listUrl = (id: string) => `http://bootstrap/package_lists/${id}.package_list.json`
+const served = { [listUrl('ours')]: JSON.stringify(ours.toReversed()), [listUrl('theirs')]: JSON.stringify(theirs) }
+/** As `sha256sum` prints it on a node. */
+const running = (ids: readonly string[]) => ({ packages: sha256(`${ids.join('\n')}\n`) })
+
+function installer(
+  commit: string,
+  flags: Readonly<Record<string, string>> = { 'cluster-package-list': 'ours' },
+): string {
+  const written = Object.entries({ 'repository-url': 'http://bootstrap', ...flags }).map(
+    ([name, value]) => `cat <<'EOF' > "/etc/mesosphere/setup-flags/${name}"\n${value}\n\nEOF\n`,
+  )
+  return `#!/bin/bash\n#   dcos image commit: ${commit}\n# --disable-preflight\n${written.join('')}`
+}
+const withFlags = (flags: Readonly<Record<string, string>>): Changes => ({ m1: { script: installer('c0ffee', flags) } })
 const ofMaster = ['commit=c0ffee', 'bootstrap=http://bootstrap', 'programs=bin', 'zookeeper=snapshot.0']
 const wiped = { roles: '', clusterId: '', version: undefined, units: [], inventory: [] }
 const accepted = { accept: ['empty-machine'], reason: 'new disk' }
@@ -26,7 +43,8 @@ type Changes = Readonly<Record<string, Partial<FakeNode>>>
 
 function cluster(changes: Changes = {}, size: Size = {}): FakeWorld {
   const fake = fakeWorld(size)
-  for (const name of fake.masters) Object.assign(fake.node(name), { inventory: ofMaster, script: installer('c0ffee') })
+  for (const name of fake.masters)
+    Object.assign(fake.node(name), { inventory: ofMaster, script: installer('c0ffee'), served, ...running(ours) })
   fake.node('a1').inventory = ['programs=bin', `agent=${fake.agent('a1').id}`]
   for (const [name, change] of Object.entries(changes)) Object.assign(fake.node(name), change)
   return fake
@@ -68,6 +86,20 @@ describe('the plan', () => {
     expect(stepsOf(await planOf(cluster(changes), 'a1', { agent: 'private' }))).toEqual(steps)
   })
 
+  test.each([
+    ['has its list inside, as up to 1.10.4', { 'cluster-packages.json': JSON.stringify(ours) }],
+    ['names a repository on the disk', { 'cluster-package-list': 'ours', 'repository-url': 'file:///opt/bundle' }],
+  ])('takes a script that %s', async (_, flags) => {
+    expect(stepsOf(await planOf(cluster(withFlags(flags)), 'm2'))).toEqual(['install-node'])
+  })
+
+  test('halfway through a new configuration, names the masters with the other one, and expects that of the script', async () => {
+    const plan = await planOf(cluster({ m3: running(theirs) }), 'm2')
+
+    expect(plan.notes).toContain('m2 gets another configuration than that of m3.')
+    expect(JSON.stringify(plan)).toContain(running(ours).packages)
+  })
+
   test('leaves an agent drained that somebody else drained', async () => {
     const fake = cluster()
     fake.agent('a1').drain = 'DRAINED'
@@ -82,6 +114,17 @@ describe('the plan', () => {
 describe('it is refused', () => {
   test.each<[string, Changes]>([
     ['its commit is decade, theirs is c0ffee', { m1: { script: installer('decade') } }],
+    ['installs other packages than those on m1 and m3', withFlags({ 'cluster-package-list': 'theirs' })],
+    ['installs other packages than those on m1 and m3', withFlags({ 'cluster-packages.json': JSON.stringify(theirs) })],
+    ['installs other packages than those on m1 and m3', { m1: running(theirs), m3: running(theirs) }],
+    ['names no package list', withFlags({})],
+    ['names no package list', withFlags({ 'cluster-package-list': '../ours' })],
+    [`can't fetch ${listUrl('ours')}`, { m1: { served: { [listUrl('ours')]: undefined } } }],
+    ['is not a list of packages', { m1: { served: { [listUrl('ours')]: '<html>' } } }],
+    [
+      'http://other/package_lists/ours.package_list.json is not a list',
+      withFlags({ 'cluster-package-list': 'ours', 'repository-url': 'http://other' }),
+    ],
     ['is not a dcos_install.sh', { m1: { script: '<html>' } }],
     ["m1 can't fetch http://bootstrap/dcos_install.sh", { m1: { script: undefined } }],
     ['m1 runs 2.1.1 and m3 runs 2.2.1', { m3: { version: '2.2.1', inventory: ['commit=decade'] } }],
@@ -93,6 +136,10 @@ describe('it is refused', () => {
     ["m3 can't be", { m3: { reachable: false } }],
   ])('saying "%s"', async (message, changes) => {
     await expect(planOf(cluster(changes), 'm2')).rejects.toThrow(message)
+  })
+
+  test('for an agent, if only one master of three runs what the script installs', async () => {
+    await expect(planOf(cluster({ m2: running(theirs), m3: running(theirs) }), 'a1')).rejects.toThrow('on m2 and m3')
   })
 
   test('for the only master', async () => {
@@ -112,7 +159,12 @@ describe('it is refused', () => {
 })
 
 describe('the step', () => {
-  const script = { version: '2.1.1', url: 'http://bootstrap/dcos_install.sh', sha256: 'ab'.repeat(32), resolvers: [] }
+  const script = {
+    version: '2.1.1',
+    url: 'http://bootstrap/dcos_install.sh',
+    sha256: sha256(installer('c0ffee')),
+    resolvers: [],
+  }
   const action = { do: 'install-node', node: 'm2', address: '127.0.0.12', role: 'master', ...script } as const
   const context = {
     run: 'r',
@@ -129,6 +181,28 @@ describe('the step', () => {
     expect(await installNode.look(action, world, context)).toBe('absent')
     await installNode.perform(action, world, context)
     expect(await installNode.look(action, world, context)).toBe('in-place')
+  })
+
+  test.each<[string, Changes]>([
+    ['installs other packages than those on m1 and m3', { m1: running(theirs), m3: running(theirs) }],
+    ['installs other packages than those on m3', { m1: { reachable: false }, m3: running(theirs) }],
+    ['installs other packages', { m1: { served: { [listUrl('ours')]: JSON.stringify(theirs) } } }],
+    ['is not the script that the plan pinned', withFlags({ 'cluster-package-list': 'theirs' })],
+    ["m1 can't be reached", { m1: { reachable: false }, m3: { reachable: false } }],
+  ])('compares again, and starts nothing after a change since the plan: %s', async (message, changes) => {
+    const fake = cluster(changes)
+
+    await expect(installNode.perform(action, fake.world, context)).rejects.toThrow(message)
+
+    expect(await lookAtScript(fake.world, 'm2', context)).toEqual({ state: 'absent' })
+  })
+
+  test('finds its script again, whatever is served by then', async () => {
+    const fake = cluster()
+    await installNode.perform(action, fake.world, context)
+    fake.node('m1').script = undefined
+
+    expect(await installNode.perform(action, fake.world, context)).toBe('m2 runs 2.1.1')
   })
 
   test('does not believe exit 0', async () => {

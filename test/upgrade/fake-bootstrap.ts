@@ -11,7 +11,8 @@ import { directoryStore } from '../../src/store/directory.ts'
 import type { World } from '../../src/world/world.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { repository } from '../lab/paths.ts'
-import { installerOf, userConfig } from '../lab/services/installer.ts'
+import { userConfig } from '../lab/services/genconf.ts'
+import { installerOf } from '../lab/services/installer.ts'
 import { scratch } from '../scratch.ts'
 
 export const entryFiles = [

@@ -9,6 +9,7 @@ import { askNode } from '../../survey/node.ts'
 import type { Does } from '../../world/does.ts'
 import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../../world/node-script.ts'
 import type { World } from '../../world/world.ts'
+import { recheckConfiguration } from './same-configuration.ts'
 
 type Install = ActionOf<'install-node'>
 
@@ -25,6 +26,8 @@ export const installNode: Does<'install-node'> = {
   async perform(action, world, context) {
     const { node, version } = action
     const says = 'install script'
+    const { state } = await lookAtScript(world, node, context)
+    if (state === 'absent' || state === 'claimed') await recheckConfiguration(world, action)
     const script = installScript(action, `${keptIn}/${context.run}.${context.attempt}`)
     const ended = await scriptEnd(world, { node, script, says }, context)
     if (ended.state !== 'ended' || ended.exit !== 0) throw new Failed(`${sayEnd(says, ended)}.${lastLines(ended)}`)

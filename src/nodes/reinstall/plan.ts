@@ -21,6 +21,7 @@ import { chooseNodes } from '../choose-nodes.ts'
 import { pinTlsFiles } from './exhibitor-tls.ts'
 import { type Inventory, inventoryOf } from './inventory.ts'
 import { planAgent } from './plan-agent.ts'
+import { requireSameConfiguration } from './same-configuration.ts'
 
 export interface ReinstallFlags {
   readonly 'script-url'?: string | undefined
@@ -45,13 +46,12 @@ export async function planReinstall(world: World, name: string, flags: Reinstall
   const own = await inventoryOf(world, node)
   const role = roleOf(own, isMaster, flags.agent)
   const peers = await Promise.all(others.map(master => inventoryOf(world, master)))
-  const script = await pinScript(world, peers, flags['script-url'])
-  const [packages, ...otherPackages] = new Set(peers.map(peer => peer.packages))
+  const { script, packages, differing } = await pinScript(world, peers, flags['script-url'])
   const options: ReinstallOptions = {
     cluster: world.file.cluster,
     masters,
     install: { do: 'install-node', node, address: world.nodes.get(node)?.address ?? '', role, ...script },
-    packages: otherPackages.length === 0 ? packages : undefined,
+    packages,
     losses: notes(
       own.hasPrograms && `What you changed in ${dcosPrograms}. It is kept in ${keptIn}.`,
       own.version !== undefined &&
@@ -60,6 +60,7 @@ export async function planReinstall(world: World, name: string, flags: Reinstall
     ),
     notes: notes(
       reason !== undefined && accepted.length === 0 && `Reason: ${reason}`,
+      differing.length > 0 && `${node} gets another configuration than that of ${listAll(differing)}.`,
       'Nothing is deleted. Data below /var/lib stays in use.',
       'The installer restarts Docker and journald.',
     ),
@@ -147,5 +148,6 @@ async function pinScript(world: World, masters: readonly Inventory[], given: str
       'if you have just upgraded the masters:  dcosctl upgrade finish',
       `or ${another}`,
     )
-  return { version, url, sha256: sha256(text), resolvers }
+  const compared = await requireSameConfiguration(world, { url, text, via: name }, masters)
+  return { script: { version, url, sha256: sha256(text), resolvers }, ...compared }
 }

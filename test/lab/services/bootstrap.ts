@@ -1,15 +1,16 @@
 // Simulated bootstrap host: serves the scripts that install and upgrade a node, and their packages, as `genconf/serve` does.
-// Started with LAB_BOOTSTRAP={"version": installed version, "masters": count, "bootstrapUrl": own URL}.
+// Started with LAB_BOOTSTRAP={"version": installed version, "masters": [{"address": …}], "bootstrapUrl": own URL}.
 // Files in the folder LAB_SERVE come first.
 import { readFile } from 'node:fs/promises'
 import { join, normalize } from 'node:path'
 import { archivePath, archivesOf, upgradeScript } from './bundle.ts'
+import { buildLabPackages, buildPackageList, type ClusterSpec, type Settings } from './genconf.ts'
 import { type Answer, plain, serve } from './http.ts'
 import { installScript } from './install-script.ts'
-import { type Package, packagesOf } from './packages.ts'
+import type { Package } from './packages.ts'
 import { newSetting, upgradeScriptPath, upgradeTarget } from './upgrade-script-path.ts'
 
-const spec: { version: string; masters: number; bootstrapUrl: string } = JSON.parse(process.env.LAB_BOOTSTRAP ?? '{}')
+const spec: ClusterSpec = JSON.parse(process.env.LAB_BOOTSTRAP ?? '{}')
 const target = upgradeTarget(spec.version)
 
 const files = new Map<string, Buffer>()
@@ -17,6 +18,8 @@ const files = new Map<string, Buffer>()
 async function addPackages(packages: readonly Package[]): Promise<void> {
   const missing = packages.filter(each => !files.has(archivePath(each)))
   for (const [path, content] of await archivesOf(missing)) files.set(path, content)
+  const list = buildPackageList(packages)
+  files.set(list.path, Buffer.from(list.content))
 }
 
 async function fromFolder(path: string): Promise<Buffer | undefined> {
@@ -25,8 +28,8 @@ async function fromFolder(path: string): Promise<Buffer | undefined> {
 }
 
 /** What `dcos_generate_config.sh` leaves for one version and configuration. */
-async function addUpgrade(to: string, settings?: string): Promise<void> {
-  const packages = await packagesOf(to, spec.masters, settings)
+async function addUpgrade(to: string, changes?: Settings): Promise<void> {
+  const packages = await buildLabPackages({ ...spec, version: to }, changes)
   await addPackages(packages)
   files.set(
     upgradeScriptPath(spec.version, to),
@@ -35,7 +38,7 @@ async function addUpgrade(to: string, settings?: string): Promise<void> {
 }
 
 // What is installed, another configuration of it, and a newer version.
-const installed = await packagesOf(spec.version, spec.masters)
+const installed = await buildLabPackages(spec)
 await addPackages(installed)
 files.set('/dcos_install.sh', Buffer.from(await installScript({ ...spec, packages: installed })))
 await addUpgrade(target)

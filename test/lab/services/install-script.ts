@@ -1,5 +1,6 @@
 // The simulated dcos_install.sh of one version, as a bootstrap host serves it.
 import { readFile } from 'node:fs/promises'
+import { buildPackageList } from './genconf.ts'
 import { imageCommit, type Package } from './packages.ts'
 import { dcosDownload, dcosSetup, dcosTarget } from './units.ts'
 
@@ -16,7 +17,7 @@ export async function installScript({ version, bootstrapUrl, packages }: Bundle)
     commit: imageCommit(version),
     time: new Date().toISOString(),
     url: bootstrapUrl,
-    cluster_packages: packages.map(({ id }) => id).join(' '),
+    package_list: buildPackageList(packages).id,
     pkgpanda: packages.find(({ name }) => name === 'pkgpanda')?.id,
     target_unit: dcosTarget,
     download_unit: dcosDownload(bootstrapUrl),

@@ -1,9 +1,11 @@
 // What a node of the lab holds before its first boot: an installed DC/OS of simulated packages, and its units.
 import { fileURLToPath } from 'node:url'
+import { stringify } from 'yaml'
 import { realMesosDropIn } from '../real-mesos/drop-in.ts'
 import type { MesosKind } from '../topology.ts'
+import { buildLabPackages, buildPackageList, readLabGenconf } from './genconf.ts'
 import { labTiming, type NodeConfig, type NodeName, type Timing } from './node-config.ts'
-import { type Package, packagesOf } from './packages.ts'
+import type { Package } from './packages.ts'
 import { agentSettingsFile, dcosDownload, dcosSetup, dcosTarget } from './units.ts'
 import { snapCountFile } from './zookeeper-server.ts'
 
@@ -40,7 +42,7 @@ const systemd = '/etc/systemd/system'
 
 /** Every file and link to be written below the node's root, in an order in which they can be written. */
 export async function nodeFiles(spec: NodeSpec): Promise<readonly NodeFile[]> {
-  const packages = await packagesOf(spec.version, spec.masters.length)
+  const packages = await buildLabPackages(spec)
   const role = spec.role === 'master' ? 'master' : 'slave'
   return [
     ...packages.flatMap(filesOf),
@@ -49,7 +51,7 @@ export async function nodeFiles(spec: NodeSpec): Promise<readonly NodeFile[]> {
     ...packages.flatMap(found => unitLinks(found, role)),
     ...activeSet(packages),
     ...identity(spec, packages, role),
-    ...(spec.name === spec.masters[0]?.name ? genconf(spec) : []),
+    ...(spec.name === spec.masters[0]?.name ? await genconf(spec) : []),
     { path: `${systemd}/dcos.target`, content: dcosTarget },
     { path: `${systemd}/dcos-setup.service`, content: dcosSetup },
     { path: `${systemd}/dcos-download.service`, content: dcosDownload(spec.bootstrapUrl) },
@@ -114,10 +116,7 @@ function identity(spec: NodeSpec, packages: readonly Package[], role: string): r
     { path: '/etc/lab/address', content: `${address}\n` },
     ...[role, ...cloudRoles(spec)].map(each => ({ path: `/etc/mesosphere/roles/${each}`, content: '' })),
     { path: '/etc/mesosphere/setup-flags/repository-url', content: `${bootstrapUrl}\n` },
-    {
-      path: '/etc/mesosphere/setup-flags/cluster-package-list',
-      content: `${JSON.stringify(packages.map(({ id }) => id))}\n`,
-    },
+    { path: '/etc/mesosphere/setup-flags/cluster-package-list', content: `${buildPackageList(packages).id}\n` },
     { path: '/var/lib/dcos/cluster-id', content: clusterId },
     { path: '/var/lib/lab/settings/upgrade-seconds', content: '4\n' },
     ...(process.env.LAB_SNAP_COUNT ? [{ path: snapCountFile, content: `${process.env.LAB_SNAP_COUNT}\n` }] : []),
@@ -128,26 +127,17 @@ function identity(spec: NodeSpec, packages: readonly Package[], role: string): r
 /**
  * What an operator keeps on a bootstrap host. The lab's bootstrap host is no host that could be logged into: the first master stands in for it.
  */
-const genconf = ({ masters, bootstrapUrl }: NodeSpec): readonly NodeFile[] => [
-  {
-    path: '/srv/bootstrap/genconf/config.yaml',
-    content: [
-      `bootstrap_url: ${bootstrapUrl}`,
-      'cluster_name: lab',
-      'exhibitor_storage_backend: static',
-      'master_discovery: static',
-      'master_list:',
-      ...masters.map(({ address }) => `- ${address}`),
-      '',
-    ].join('\n'),
-    mode: 0o600,
-  },
-  { path: '/srv/bootstrap/genconf/ip-detect', content: '#!/bin/sh\nhostname -I | cut -d" " -f1\n', mode: 0o755 },
-  {
-    path: '/srv/bootstrap/genconf/serve/bootstrap/lab.bootstrap.tar.xz',
-    content: 'simulated\n'.padEnd(64 * 1024, '#'),
-  },
-]
+async function genconf(spec: NodeSpec): Promise<readonly NodeFile[]> {
+  const { settings, ipDetect } = await readLabGenconf(spec)
+  return [
+    { path: '/srv/bootstrap/genconf/config.yaml', content: stringify(settings, { indentSeq: false }), mode: 0o600 },
+    { path: '/srv/bootstrap/genconf/ip-detect', content: ipDetect, mode: 0o755 },
+    {
+      path: '/srv/bootstrap/genconf/serve/bootstrap/lab.bootstrap.tar.xz',
+      content: 'simulated\n'.padEnd(64 * 1024, '#'),
+    },
+  ]
+}
 
 /** The process that serves the bootstrap host's http: to be run in a network that has the URL's address. */
 export function bootstrapCommand(spec: Pick<NodeSpec, 'version' | 'masters' | 'bootstrapUrl'>): {
@@ -155,6 +145,6 @@ export function bootstrapCommand(spec: Pick<NodeSpec, 'version' | 'masters' | 'b
   env: Record<string, string>
 } {
   const { version, masters, bootstrapUrl } = spec
-  const env = { LAB_BOOTSTRAP: JSON.stringify({ version, masters: masters.length, bootstrapUrl }) }
+  const env = { LAB_BOOTSTRAP: JSON.stringify({ version, masters, bootstrapUrl }) }
   return { argv: [process.execPath, fileURLToPath(new URL('bootstrap.ts', import.meta.url))], env }
 }

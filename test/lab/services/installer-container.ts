@@ -1,20 +1,16 @@
 // Simulates what runs in the installer's container (dcos/dcos dcos_installer), with a few of its validations.
-import { createHash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { parse } from 'yaml'
 import { archivesOf, upgradeScript } from './bundle.ts'
+import { buildPackageList, configurePackages, type Settings, sha1 } from './genconf.ts'
 import { installScript } from './install-script.ts'
-import { userConfig } from './installer.ts'
 import type { Package } from './packages.ts'
-
-type Settings = Readonly<Record<string, unknown>>
 
 const [imageFile = '', action, from = ''] = process.argv.slice(2)
 const image: { version: string; packages: readonly Package[] } = JSON.parse(readFileSync(imageFile, 'utf8'))
 const { version } = image
-
-const sha1 = (text: string) => createHash('sha1').update(text).digest('hex')
 
 function end(exit: number, errors: readonly string[]): never {
   for (const error of errors) console.error(`\x1b[1;31m${error}\x1b[0m`)
@@ -39,15 +35,10 @@ function validate(settings: Settings): void {
   if (settings.exhibitor_tls_required === true) end(0, ['No certificates for Exhibitor', '1: its TLS is switched off'])
 }
 
-function configured({ name, id, files }: Package, config: string): Package {
-  const unpacked = files.map(file => ({ ...file, content: Buffer.from(String(file.content), 'base64') }))
-  if (name !== 'dcos-config') return { name, id, files: unpacked }
-  const own = [
-    { path: 'etc/user.config.yaml', content: config, mode: 0o644 },
-    { path: 'etc/user.config.full.yaml', content: config, mode: 0o600 },
-  ]
-  return { name, id: `${name}--setup_${sha1(id + config)}`, files: [...unpacked, ...own] }
-}
+const unpack = ({ files, ...rest }: Package): Package => ({
+  ...rest,
+  files: files.map(file => ({ ...file, content: Buffer.from(String(file.content), 'base64') })),
+})
 
 /** Only the archives that it builds itself, those of the configuration, get their mode from the umask. */
 function write(path: string, content: string | Buffer): void {
@@ -71,15 +62,16 @@ async function generate(): Promise<void> {
   // As gen/util.py does, from 1.10 to 2.2: every folder from here on has mode 0777.
   process.umask(0)
   const bootstrapUrl = String(settings.bootstrap_url)
-  const packages = image.packages.map(each => configured(each, userConfig(settings)))
-  const list = JSON.stringify(packages.map(({ id }) => id))
+  const ipDetect = readFileSync('genconf/ip-detect', 'utf8')
+  const packages = configurePackages(image.packages.map(unpack), { settings, ipDetect })
+  const list = buildPackageList(packages)
   const info = packages.map(({ name, id }) => [name, { filename: `packages/${name}/${id}.tar.xz`, id }])
   for (const [path, content] of await archivesOf(packages)) write(path, content)
-  write(`/package_lists/${sha1(list)}.package_list.json`, list)
+  write(list.path, list.content)
   write('/dcos_install.sh', await installScript({ version, bootstrapUrl, packages }))
   write('/cluster-package-info.json', JSON.stringify(Object.fromEntries(info)))
   write('/bootstrap.latest', sha1(`bootstrap ${version}`))
-  write('/cluster-package-list.latest', sha1(list))
+  write('/cluster-package-list.latest', list.id)
   if (action !== '--generate-node-upgrade-script') return
   const path = `/upgrade/${randomBytes(16).toString('hex')}/dcos_node_upgrade.sh`
   write(path, await upgradeScript({ from, to: version, bootstrapUrl, packages }))

@@ -1,6 +1,5 @@
 // Builds the simulated dcos_generate_config.sh of a version: a script, and its packages behind it.
 import { readFile } from 'node:fs/promises'
-import { stringify } from 'yaml'
 import type { Package } from './packages.ts'
 
 /** `node` and `repository`: where these are on the host that runs it. */
@@ -17,12 +16,3 @@ export async function installerOf(
   const container = `'${node}' '${repository}/test/lab/services/installer-container.ts'`
   return `${template.replace('{{ container }}', container)}${JSON.stringify({ version, packages: packed })}\n`
 }
-
-/** config.yaml as nodes have it: every value is a string (dcos/dcos gen/__init__.py, user_arguments_to_yaml). */
-export const userConfig = (settings: Readonly<Record<string, unknown>>): string =>
-  stringify(
-    new Map(
-      Object.entries(settings).map(([key, value]) => [key, typeof value === 'string' ? value : JSON.stringify(value)]),
-    ),
-    { defaultKeyType: 'QUOTE_DOUBLE', defaultStringType: 'BLOCK_LITERAL', sortMapEntries: true },
-  )

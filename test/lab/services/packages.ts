@@ -21,7 +21,7 @@ const unit = (folder: string, name: string): PackageFile => data(`${folder}/${na
 const ofMaster = 'dcos.target.wants_master'
 const ofSlave = 'dcos.target.wants_slave'
 
-async function contents(version: string, masters: number, settings: string): Promise<readonly Contents[]> {
+async function contents(version: string, masters: number): Promise<readonly Contents[]> {
   const { mesos, marathon } = componentsOf(version)
   const bootstrapId = createHash('sha1').update(`bootstrap ${version}`).digest('hex')
   // "version" stands on its own line, in quotes: vendor scripts read it with grep and cut
@@ -66,14 +66,9 @@ async function contents(version: string, masters: number, settings: string): Pro
       name: 'dcos-config',
       files: [
         await script('bin/dcos-shell', 'dcos-shell.sh'),
-        await script('bin/detect_ip', 'detect_ip.sh'),
         data('etc/mesos-master', 'MESOS_WORK_DIR=/var/lib/dcos/mesos/master\n'),
         data('etc/mesos-slave-common', 'MESOS_WORK_DIR=/var/lib/mesos/slave\n'),
         data('etc/master_count', `${masters}\n`),
-        data(
-          'etc/user.config.yaml',
-          `cluster_name: lab\nexhibitor_storage_backend: static\nmaster_discovery: static\n${settings}`,
-        ),
       ],
     },
   ]
@@ -103,9 +98,9 @@ function isSince(version: string, major: number, minor: number): boolean {
 
 export const imageCommit = (version: string): string => createHash('sha1').update(`commit ${version}`).digest('hex')
 
-/** Every package of that version. The same arguments give the same ids, wherever they are asked. `settings`: more lines of config.yaml. */
-export async function packagesOf(version: string, masters: number, settings = ''): Promise<readonly Package[]> {
-  return (await contents(version, masters, settings)).map(({ name, files }) => {
+/** Every package of that version, before `configurePackages`. The same arguments give the same ids, wherever they are asked. */
+export async function packagesOf(version: string, masters: number): Promise<readonly Package[]> {
+  return (await contents(version, masters)).map(({ name, files }) => {
     const info = data('pkginfo.json', `${JSON.stringify({ environment: {}, simulated: true })}\n`)
     const all = [...files, info]
     // packages whose content comes from the cluster's configuration are named so by DC/OS

@@ -10,7 +10,7 @@ const smallerSteps: Readonly<Record<string, string>> = { '1.10.11': '1.11.12', '
 export const upgradeTarget = (from: string): string => smallerSteps[from] ?? newestVersion
 
 /** What the configuration of the installed version gains, served under the path from that version to itself. */
-export const newSetting = 'dns_search: lab.example\n'
+export const newSetting = { dns_search: 'lab.example' }
 
 /** `/upgrade/<32 hex>/dcos_node_upgrade.sh`; the same for the same versions (the real one is new at each generation). */
 export function upgradeScriptPath(from: string, to: string): string {

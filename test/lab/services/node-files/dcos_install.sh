@@ -41,8 +41,14 @@ echo "$(date -u +%FT%TZ) $role" >>/var/lib/lab/install-executions
 echo 'writing the role and the setup flags'
 mkdir -p /etc/mesosphere/{roles,setup-flags}
 : >"/etc/mesosphere/roles/$role"
-echo '{{ url }}' >/etc/mesosphere/setup-flags/repository-url
-echo '{{ cluster_packages }}' | jq -Rc 'split(" ")' >/etc/mesosphere/setup-flags/cluster-package-list
+cat <<'END' >"/etc/mesosphere/setup-flags/repository-url"
+{{ url }}
+
+END
+cat <<'END' >"/etc/mesosphere/setup-flags/cluster-package-list"
+{{ package_list }}
+
+END
 
 echo 'starting the setup unit'
 echo '{{ target_unit }}' >$systemd/dcos.target

@@ -125,9 +125,10 @@ activate() {
 }
 
 first_setup() {
-    local flags=/etc/mesosphere/setup-flags ids store
-    ids=$(jq -r '.[]' $flags/cluster-package-list)
-    fetch --repository-url="$(cat $flags/repository-url)" $ids
+    local flags=/etc/mesosphere/setup-flags url ids store
+    url=$(cat $flags/repository-url)
+    ids=$(curl -fsS --retry 3 "$url/package_lists/$(cat $flags/cluster-package-list).package_list.json" | jq -r '.[]')
+    fetch --repository-url="$url" $ids
     sleep "$(cat /var/lib/lab/settings/upgrade-seconds)"
     may_die fetched
     build_new $ids
