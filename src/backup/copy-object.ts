@@ -4,9 +4,11 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { because } from '../base/errors.ts'
 import type { Absent } from '../cluster/facts.ts'
 import { patienceOf } from '../config/time-limits.ts'
+import { timedOutExit } from '../dcos/programs.ts'
 import type { StepContext } from '../engine/ports.ts'
 import type { PlannedObject } from '../plan/actions.ts'
 import { objectKinds } from '../plan/backup-objects.ts'
+import { ScriptFailed } from '../ssh/errors.ts'
 import type { BackupWriter } from '../store/backup-writer.ts'
 import type { BackupObject } from '../store/manifest.ts'
 import { StoreError } from '../store/store.ts'
@@ -16,6 +18,9 @@ import { sourceOf } from './objects/sources.ts'
 
 /** Files that are written to can move away while they are copied. Each extra source adds a try. */
 const tries = 3
+
+/** After a program hung on one node, the next node is tried only this soon after the start. */
+const retryHungWithinMs = 100_000
 
 /**
  * Takes turns between the sources, so that one that restarts gets another chance. If a master stays
@@ -34,6 +39,8 @@ export async function copyObject(
   let at = 0
   let failures = 0
   let awaySince: number | undefined
+  const hungOn = new Set<string>()
+  const started = performance.now()
   for (;;) {
     signal.throwIfAborted()
     const from = sources[at] ?? object.from
@@ -46,6 +53,11 @@ export async function copyObject(
       return await writer.object(nameFrom(object, source.from ?? from), source.plain, source.content)
     } catch (error) {
       if (signal.aborted || error instanceof StoreError) throw error
+      if (error instanceof ScriptFailed && error.exit === timedOutExit) {
+        hungOn.add(from)
+        if (hungOn.size === sources.length || performance.now() - started > retryHungWithinMs)
+          return leftOut(object, error, mayLack)
+      }
       at = (at + 1) % sources.length
       if (isOpen || !isOutage(error)) failures += 1
       else awaySince ??= performance.now()

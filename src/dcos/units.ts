@@ -12,6 +12,7 @@ export const units = {
   metronome: 'dcos-metronome',
   iamDatabase: 'dcos-cockroach',
   etcd: 'dcos-etcd',
+  dns: 'dcos-net',
   adminRouter: 'dcos-adminrouter',
 } as const
 

@@ -4,37 +4,60 @@ import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { Failed } from '../../base/errors.ts'
-import { backUpEtcd } from '../../dcos/programs.ts'
+import { backUpEtcd, etcdHostName, resolveEtcdHost, runLimitedFunctions, timedOutExit } from '../../dcos/programs.ts'
+import { logsOf } from '../../dcos/units.ts'
 import { tarEntries } from '../../formats/tar.ts'
 import { rootFolderFunctions } from '../../ssh/other-user.ts'
 import { nodeBase } from '../../ssh/step-name.ts'
 import type { ContentOf } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { idleWithin, type OpenSource } from './source.ts'
+import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'
+
+/** Without DNS the export gets a short chance all the same: dcos-net may be restarting. */
+const unresolvedTimeoutSeconds = 10
 
 /**
  * dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py writes a file that must not exist yet. It
  * is unlinked once open, so a lost connection leaves nothing on the node. The timer cleans up if
- * the script is killed before that.
+ * the script is killed before that. The program's temporary copy goes into the same folder.
  */
 const script = `set -u
 umask 077
-${rootFolderFunctions}
+${rootFolderFunctions}${runLimitedFunctions}
 rootsFolder ${nodeBase}
 staging=$(mktemp -d ${nodeBase}/etcd.XXXXXX) || exit 2
-trap 'rm -rf "$staging"' EXIT
+timer=dcosctl-\${staging##*/}
+cleanUp() { stopLimited; rm -rf "$staging"; runLimited 10 systemctl stop "$timer.timer" >/dev/null 2>&1; }
+trap cleanUp EXIT
 trap 'exit 143' HUP INT PIPE TERM
-systemd-run --on-active=3600 --unit="dcosctl-\${staging##*/}" /bin/rm -rf "$staging" >&2
-${backUpEtcd} "$staging/etcd.tar.gz" >&2 || exit 3
+runLimited 10 systemd-run --on-active=3600 --unit="$timer" /bin/rm -rf "$staging" >/dev/null 2>&1
+
+seconds=${exportTimeoutSeconds} advice='see why:  ${logsOf('etcd')}'
+runLimited 5 ${resolveEtcdHost} >/dev/null 2>&1
+case $? in 2 | ${timedOutExit})
+  seconds=${unresolvedTimeoutSeconds} advice="${etcdHostName} does not resolve, see why:  ${logsOf('dns')}" ;;
+esac
+export TMPDIR="$staging"
+runLimited "$seconds" ${backUpEtcd} "$staging/etcd.tar.gz" >&2
+case $? in
+  0) ;;
+  ${timedOutExit}) echo "dcos-etcdctl did not finish within $seconds s; $advice" >&2; exit ${timedOutExit} ;;
+  *) exit 3 ;;
+esac
 exec 3<"$staging/etcd.tar.gz" || exit 3
-rm -rf "$staging"
-systemctl stop "dcosctl-\${staging##*/}.timer" >&2
+trap - EXIT
+cleanUp
 cat <&3
 `
 
 export const etcd: OpenSource = async (world, { from }, signal) => {
   const host = await world.hosts.host(from)
-  const stdout = await host.stream(script, { purpose: 'backing up etcd', as: 'root', idleWithin, signal })
+  const stdout = await host.stream(script, {
+    purpose: 'backing up etcd',
+    as: 'root',
+    idleWithin: exportIdleTimeoutMs,
+    signal,
+  })
   const { plain, result } = decodeWhileCopying(stdout, readEtcdBackup)
   return { plain, content: () => ({ kind: 'etcd', from, ...result() }) }
 }

@@ -1,16 +1,27 @@
 // Backs up the IAM database (users, groups, permissions) as SQL.
 
 import { Failed } from '../../base/errors.ts'
-import { backUpIam } from '../../dcos/programs.ts'
+import { backUpIam, runLimitedFunctions, timedOutExit } from '../../dcos/programs.ts'
+import { logsOf } from '../../dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { idleWithin, type OpenSource } from './source.ts'
+import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'
+
+/** The dump waits in memory, so that a slow line does not count against the limit. The dot keeps its last line break. */
+const script = `${runLimitedFunctions}
+dump=$(runLimited ${exportTimeoutSeconds} ${backUpIam} && echo .)
+code=$?
+[ "$code" -ne ${timedOutExit} ] ||
+  echo 'iam-database-backup did not finish within ${exportTimeoutSeconds} s; see why:  ${logsOf('iamDatabase')}' >&2
+[ "$code" -eq 0 ] || exit "$code"
+printf %s "\${dump%.}"
+`
 
 export const iamDatabase: OpenSource = async (world, { from }, signal) => {
   const host = await world.hosts.host(from)
-  const stdout = await host.stream(`${backUpIam}\n`, {
+  const stdout = await host.stream(script, {
     purpose: 'dumping the IAM database',
     as: 'root',
-    idleWithin,
+    idleWithin: exportIdleTimeoutMs,
     signal,
   })
   const { plain, result } = decodeWhileCopying(stdout, readSqlDump)

@@ -18,3 +18,9 @@ export type OpenSource = (world: World, object: PlannedObject, signal: AbortSign
 
 /** Milliseconds without a byte after which a stream from a node is given up. */
 export const idleWithin = 60_000
+
+/** The limit on the node for a program of DC/OS that exports a database. */
+export const exportTimeoutSeconds = 60
+
+/** Such an export is silent until it is complete, and its node must give up before we do. */
+export const exportIdleTimeoutMs = (exportTimeoutSeconds + 40) * 1000

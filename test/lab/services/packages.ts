@@ -59,6 +59,7 @@ async function contents(version: string, masters: number): Promise<readonly Cont
       ? [{ name: 'cockroach', files: [await script('bin/iam-database-backup', 'iam-database-backup.sh')] }]
       : []),
     ...(isSince(version, 2, 1) ? [{ name: 'etcd', files: [await script('bin/dcos-etcdctl', 'dcos-etcdctl.sh')] }] : []),
+    { name: 'dcos-net', files: [await script('bin/getent', 'getent.sh')] },
     await checks(version),
     { name: 'bootstrap', files: [await script('bin/bootstrap', 'bootstrap.sh')] },
     { name: 'pkgpanda', files: [await script('bin/pkgpanda', 'pkgpanda.sh')] },

@@ -11,9 +11,11 @@ fi
 [ -e "$2" ] && { echo "$2 is there already" >&2; exit 2; }
 echo "taking a snapshot (simulated by the dcosctl lab)"
 folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
+# The original's child tries to connect for ever. If the original is killed, its temporary folder stays.
+(until getent hosts master.dcos.thisdcos.directory >/dev/null && [ ! -e /var/lib/lab/faults/etcd-export-hangs ]; do sleep 1; done)
 head -c 8192 /dev/zero >"$folder/pages"
 digest=$(sha256sum <"$folder/pages" | cut -c1-64 | sed 's/../\\x&/g')
 { cat "$folder/pages"; printf '%b' "$digest"; } >"$folder/etcd_snapshot.db"
 tar -czf "$2" -C "$folder" etcd_snapshot.db
 echo "wrote $2"
+rm -rf "$folder"

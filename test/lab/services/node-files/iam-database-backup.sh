@@ -4,6 +4,7 @@ echo "[INFO] asking CockroachDB on $(/opt/mesosphere/bin/detect_ip)" >&2
 echo '[INFO] dumping (simulated by the dcosctl lab)' >&2
 [ -e /var/lib/lab/faults/iam-dump-fails ] && { echo '[ERROR] CockroachDB gave no dump' >&2; exit 1; }
 [ -e /var/lib/lab/faults/iam-dump-empty ] && exit 0
+(while [ -e /var/lib/lab/faults/iam-dump-hangs ]; do sleep 1; done)
 cat <<'SQL'
 -- simulated by the dcosctl lab
 CREATE TABLE users (
