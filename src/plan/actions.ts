@@ -198,6 +198,11 @@ export const action = z.discriminatedUnion('do', [
     installer: hostPath,
     installerSha256: digest,
     configSha256: digest,
+    /** ip-detect and its like, as they were compared for the plan. */
+    scripts: z
+      .array(z.strictObject({ file: hostPath, sha256: digest }))
+      .readonly()
+      .exactOptional(),
     from: version,
     to: version,
   }),

@@ -70,6 +70,15 @@ describe('an upgrade whose bundle dcosctl prepares', unless(labUnavailable({ s3:
     expect(await files()).toBe(before)
   })
 
+  test('it names a changed ip-detect, and no other', async () => {
+    const plan = async () => (await operator.dcosctl([...prepare, '--plan'])).stdout
+    expect(await plan()).not.toContain('detect')
+
+    await onHost(`echo '# edited' >>${genconf}/ip-detect`)
+
+    expect(await plan()).toContain('genconf/ip-detect differs from')
+  })
+
   test('a bad config.yaml is refused in the words of the installer, and the certificate service runs again', async () => {
     await configure('telemetry_enabled: maybe')
 

@@ -79,6 +79,36 @@ describe('the plan', needs, () => {
     await expect(planned(await fakeBootstrap(), { to: '2.2.0' })).rejects.toThrow('must not be installed')
   })
 
+  const zones = 'echo echo a >genconf/fault-domain-detect'
+  test.each<[string, Record<string, unknown>, readonly string[]]>([
+    [':', {}, []],
+    ["printf 'echo eth0\\r\\n' >genconf/ip-detect", {}, []],
+    [
+      'echo echo eth1 >genconf/ip-detect',
+      {},
+      ['genconf/ip-detect differs from /opt/mesosphere/bin/detect_ip on m1. It decides the address of every node.'],
+    ],
+    ['rm genconf/ip-detect', {}, ['genconf/ip-detect is missing']],
+    ['echo echo eth1 >genconf/ip-detect', { ip_detect_contents: 'echo eth0' }, []],
+    ['echo x >genconf/own', { ip_detect_filename: '/genconf/own' }, ['genconf/own differs']],
+    [':', { ip_detect_filename: 'genconf/../etc/own' }, ['for detect_ip was not compared']],
+    ['echo x >genconf/ip-detect-public', {}, []],
+    ['echo x >genconf/ip-detect-public', { ip_detect_public_filename: 'genconf/ip-detect-public' }, ['public address']],
+    ['echo x >genconf/six', { ip6_detect_filename: 'genconf/six' }, ['IPv6 address']],
+    [zones, {}, []],
+    [zones, { fault_domain_enabled: 'true' }, ['region and zone']],
+    [`${zones}; echo echo a >m1/detect_fault_domain`, {}, []],
+    [`${zones}; echo echo b >m1/detect_fault_domain`, {}, ['region and zone']],
+  ])('after `%s`, with %j, says of the scripts in genconf: %j', async (change, settings, said) => {
+    const host = await fakeBootstrap()
+    host.configure(settings)
+    host.sh(change)
+
+    const notes = (await planned(host)).notes.slice(1).filter(note => !note.startsWith('config.yaml changes'))
+
+    expect(notes).toEqual(said.map(words => expect.stringContaining(words)))
+  })
+
   test('names changed settings without their values, accepted risks, and hosts that were never tested', async () => {
     const host = await fakeBootstrap()
     host.configure({ exhibitor_admin_password: 'sesame', mesos_agent_work_dir: '/data' })
@@ -231,13 +261,16 @@ describe('generating', needs, () => {
     expect(host.served()).toEqual(old)
   })
 
-  test.each(['installer.sh', 'genconf/config.yaml'])('fails if %s was changed after the plan', async file => {
-    const host = await fakeBootstrap()
-    const plan = await planned(host)
-    host.sh(`echo >>${file}`)
+  test.each(['installer.sh', 'genconf/config.yaml', 'genconf/ip-detect'])(
+    'fails if %s was changed after the plan',
+    async file => {
+      const host = await fakeBootstrap()
+      const plan = await planned(host)
+      host.sh(`echo >>${file}`)
 
-    await expect(carryOut(host, plan)).rejects.toThrow('has changed since the plan was made')
-  })
+      await expect(carryOut(host, plan)).rejects.toThrow('has changed since the plan was made')
+    },
+  )
 
   test("fails if a master can't download the script", async () => {
     const host = await fakeBootstrap()

@@ -53,7 +53,7 @@ export async function fakeBootstrap() {
   configure({})
   for (const name of ['docker', 'pidof', 'sync']) program(name, '')
   for (const name of [...entryFiles, 'packages/java/java--1.tar.xz']) write(`genconf/serve/${name}`, 'old')
-  write('genconf/ip-detect', '')
+  for (const path of ['genconf/ip-detect', 'm1/detect_ip', 'm1/detect_ip_public']) write(path, 'echo eth0\n')
   write('installer.sh', await installerOf('2.2.1', packages, { node: process.execPath, repository }))
 
   function sh(script: string, args: readonly string[] = []): ScriptResult {
@@ -92,6 +92,8 @@ export async function fakeBootstrap() {
     async run(script, options) {
       if (script === runningConfigScript) return printed(userConfig(settings))
       if (script === `cat /${versionFile}`) return printed('{"dcos-variant": "open"}')
+      const installed = options.args?.map(path => path.replace('/opt/mesosphere/bin', 'm1'))
+      if (installed?.[0]?.startsWith('m1/')) return sh(script, installed)
       const served = options.args?.[0]?.replace(settings.bootstrap_url, 'genconf/serve')
       return served && existsSync(join(root, served)) ? printed(read(served)) : m1.host.run(script, options)
     },

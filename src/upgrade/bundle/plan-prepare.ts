@@ -27,6 +27,7 @@ import { surveyWithAgents } from '../../survey/survey.ts'
 import { masterNames, type World } from '../../world/world.ts'
 import { type Accept, accepting, checkPath, type RiskFlags } from '../risks.ts'
 import { askBootstrap, checkedPath, genconfOf } from './bootstrap-host.ts'
+import { compareDetectScripts } from './compare-scripts.ts'
 import { surveyScript } from './scripts.ts'
 
 export interface PrepareFlags extends RiskFlags {
@@ -64,14 +65,24 @@ export async function planPrepare(world: World, flags: PrepareFlags, by: string)
     const compare = `see what runs now:  dcosctl node exec ${master.name} -- cat ${runningConfigFile}`
     return danger ? accept(`changed-${key}`, `config.yaml changes ${key}: ${danger}.`, compare) : []
   })
+  const scripts = await compareDetectScripts(world, master.name, genconf, settings)
   const hosts = await checkHosts(world, to, settings, accept)
 
   return prepareBundle({
     cluster,
-    bundle: { master: master.name, genconf, installer, installerSha256, configSha256: sha256(config), from, to },
+    bundle: {
+      master: master.name,
+      genconf,
+      installer,
+      installerSha256,
+      configSha256: sha256(config),
+      scripts: scripts.pinned,
+      from,
+      to,
+    },
     keepAs: `config-${master.version}-${sha256(running).slice(0, 8)}.yaml`,
     changed,
-    doubts: hosts.doubts,
+    doubts: [...scripts.changes, ...hosts.doubts],
     accepted: [...pathRisks, ...settingRisks, ...hosts.risks],
   })
 }

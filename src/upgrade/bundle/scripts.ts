@@ -1,5 +1,6 @@
 // Shell scripts for the bootstrap host, after dcos/dcos gen/build_deploy and dcos_installer.
 // Beside genconf, `genconf-bundles/RUN/` has `url`, and the four entry files as `new/` and `old/`.
+import { hashScriptFunction } from '../../dcos/detect-scripts.ts'
 import { bootstrapAuthority } from '../../dcos/programs.ts'
 import { sayFunction } from '../../dcos/said.ts'
 import type { ActionOf } from '../../plan/actions.ts'
@@ -108,7 +109,7 @@ restartAuthority() {
 
 /** Lines that begin with `problem:` say why it failed. A bundle counts once it has its `url`, which comes last. */
 export const generateScript = (
-  { genconf, installer, installerSha256, configSha256, from, to }: ActionOf<'generate-bundle'>,
+  { genconf, installer, installerSha256, configSha256, scripts = [], from, to }: ActionOf<'generate-bundle'>,
   run: string,
 ): string => `set -eu -- ${[genconf, installer, installerSha256, configSha256, from, to, run].map(quote).join(' ')}
 ${common}${restartAuthority}
@@ -130,6 +131,9 @@ cd "$work"
 find -L "$genconf" -mindepth 1 -maxdepth 1 ! -name serve ! -type l -exec cp -aH -t genconf {} +
 [ "$(digest "$installer")" = "$3" ] || fail "$installer has changed since the plan was made"
 [ "$(digest genconf/config.yaml)" = "$4" ] || fail 'config.yaml has changed since the plan was made'
+${hashScriptFunction}
+isPinned() { [ "$(hashScript "genconf\${1#"$genconf"}")" = "$2" ] || fail "$1 has changed since the plan was made"; }
+${scripts.map(({ file, sha256 }) => `isPinned ${quote(file)} ${quote(sha256)}`).join('\n')}
 
 echo 'unpacking the installer'
 bash "$installer" --version >"$log" 2>&1 || installerFailed 'does not run'

@@ -1,0 +1,46 @@
+// The operator's scripts that the installer copies from genconf to every node (dcos/dcos gen/calc.py, gen/dcos-config.yaml).
+import { posix } from 'node:path'
+import type { Settings } from './config-yaml.ts'
+import { sayFunction } from './said.ts'
+
+export interface DetectScript {
+  /** Its name in /opt/mesosphere/bin. */
+  readonly program: string
+  /** As config.yaml names it, such as `genconf/ip-detect`. */
+  readonly source: string
+  readonly decides: string
+  /** DC/OS installs it only where fault domains are enabled, which the edition decides unless config.yaml does. */
+  readonly isOptional: boolean
+}
+
+/** Without its own file, `detect_ip_public` is a copy of `detect_ip`, and `detect_ip6` is that of DC/OS. */
+const kinds = [
+  { key: 'ip_detect', program: 'detect_ip', defaultSource: 'genconf/ip-detect', decides: 'the address' },
+  { key: 'ip_detect_public', program: 'detect_ip_public', defaultSource: '', decides: 'the public address' },
+  { key: 'ip6_detect', program: 'detect_ip6', defaultSource: '', decides: 'the IPv6 address' },
+  {
+    key: 'fault_domain_detect',
+    program: 'detect_fault_domain',
+    defaultSource: 'genconf/fault-domain-detect',
+    decides: 'the region and zone',
+  },
+]
+
+/** Returns those that come from a file. Others are in config.yaml itself, and are compared with it. */
+export const listDetectScripts = (settings: Settings): readonly DetectScript[] =>
+  kinds.flatMap(({ key, program, defaultSource, decides }) => {
+    const source = String(settings.get(`${key}_filename`) ?? defaultSource)
+    if (source === '' || settings.has(`${key}_contents`)) return []
+    // The installer runs in `/` of its container, with genconf mounted there.
+    const normalized = posix.resolve('/', source).slice(1)
+    return [{ program, source: normalized, decides, isOptional: key === 'fault_domain_detect' }]
+  })
+
+/** `hashScript FILE`. The installer reads them as text, which turns CRLF into LF. */
+export const hashScriptFunction = `hashScript() { [ ! -f "$1" ] || sed 's/\\r$//' "$1" | sha256sum | cut -d ' ' -f 1; }`
+
+/** Prints `N=DIGEST` for argument N, counted from 0. The digest is empty if there is no such file. */
+export const hashScriptsScript = `${sayFunction}
+${hashScriptFunction}
+at=0
+for file; do say "$at" "$(hashScript "$file")"; at=$((at + 1)); done`
