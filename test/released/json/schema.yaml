@@ -88,6 +88,10 @@
   .installer: string
   .installerSha256: string
   .master: string
+  .scripts: array
+  .scripts[]: object
+  .scripts[].file: string
+  .scripts[].sha256: string
   .to: string
 <action give-zookeeper-unit>:
   .: object
