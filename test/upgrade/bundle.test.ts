@@ -145,6 +145,7 @@ describe('the folders that the installer leaves with mode 0777', needs, () => {
     const before = writable(host)
     expect(before).toMatch(/package_lists\n/)
     expect(before).toMatch(/dcos-config--setup_\w+.tar.xz/)
+    expect(host.sh('tar -tvf genconf/serve/packages/dcos-config/*').stdout).not.toMatch(/^.{8}w/m)
 
     const plan = await planned(host)
     expect(writable(host)).toBe(before)

@@ -41,7 +41,7 @@ export async function archivesOf(packages: readonly Package[]): Promise<readonly
 async function archive({ id, files }: Package, scratch: string): Promise<Buffer> {
   const folder = join(scratch, id)
   for (const { path, content, mode } of files) {
-    await mkdir(dirname(join(folder, path)), { recursive: true })
+    await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o755 })
     await writeFile(join(folder, path), content, { mode })
   }
   await promisify(execFile)('tar', ['-cJf', `${folder}.tar.xz`, '--owner=0', '--group=0', '-C', folder, '.'])
