@@ -9,7 +9,7 @@ import { requireMember } from '../ensemble/identity.ts'
 import type { ServerSetup } from '../ensemble/installation.ts'
 import { waitingFor } from '../output/waiting.ts'
 import type { NodeName } from '../plan/types.ts'
-import { EmptyMachine } from '../ssh/errors.ts'
+import { EmptyMachine, Unreachable } from '../ssh/errors.ts'
 import type { Host, Hosts } from '../ssh/host.ts'
 import { defaultKeepalive, openHosts } from '../ssh/hosts.ts'
 import { memberNamed } from './kind.ts'
@@ -121,12 +121,15 @@ function bootstrapHosts(
 
 const scriptWithin = 30_000
 
+/** Nothing may be asked of it, so it counts as a master that is switched off: what can do without one goes on. */
+class EmptyMasterError extends Unreachable {}
+
 /**
  * Checks that this is the node we expect: addresses get reused. If sudo needs a password, asks as
  * the login user, so that another machine never sees it. Returns the answer if it is root's.
- * @throws DcosctlError REFUSED
+ * @throws DcosctlError REFUSED; Unreachable for an empty master, EmptyMachine for an empty agent
  */
-async function checkIdentity(
+export async function checkIdentity(
   host: Host,
   { cluster, ssh }: ClusterFile,
   node: Node,
@@ -148,5 +151,8 @@ async function checkIdentity(
   }
   if (identityProblems(status, { ...meant, mayBeEmpty: true }).length > 0) throw new DcosctlError('REFUSED', ending)
   const reinstall = `if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
-  throw new EmptyMachine(node.name, { ...ending, next: [reinstall, ...ending.next] })
+  const next = [reinstall, ...ending.next]
+  if (node.role !== 'master') throw new EmptyMachine(node.name, { ...ending, next })
+  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}.`
+  throw new EmptyMasterError(node.name, { ...ending, what, next })
 }

@@ -77,6 +77,13 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
     expect(await type('status')).toContain('dcosctl node reinstall m2')
   })
 
+  test('meanwhile, backups are taken from the other masters', async () => {
+    expect(await type('backup', 3)).toContain('lacks files of m2: The machine that answers as m2 is empty')
+    await type('backup verify')
+
+    expect(await on('m2', 'ls /var/lib /opt /etc')).not.toMatch(/dcos|mesosphere/)
+  })
+
   test("it is refused with another cluster's id, another script, and beside an unhealthy master", async () => {
     const command = `node reinstall m2 ${empty} --confirm lab`
     await on('m2', 'mkdir /var/lib/dcos && echo other >/var/lib/dcos/cluster-id')
