@@ -2,7 +2,7 @@
 // Nodes with wiped disks and broken packages come back with `node reinstall`. Told in order.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { agentIdScript } from '../../src/dcos/agent-id.ts'
 import { tlsFolder } from '../../src/dcos/exhibitor.ts'
@@ -106,7 +106,7 @@ describe(`with ${bestMesos()} Mesos, reinstalling`, unless(labUnavailable({ s3: 
     const packages = await buildLabPackages({ version, bootstrapUrl, masters: [{ address: '10.77.0.99' }] })
     const list = buildPackageList(packages)
     const serve = (path: string, input: string) =>
-      lab.node('m1').exec(`install -D -m 644 /dev/stdin ${genconf}/serve${path}`, { input })
+      lab.node('m1').exec(`mkdir -p ${genconf}/serve${dirname(path)} && cat >${genconf}/serve${path}`, { input })
     await serve('/other/dcos_install.sh', await labInstallScript({ version, bootstrapUrl, packages }))
     await serve(list.path, list.content)
 
