@@ -4,7 +4,7 @@ import type { Settings } from './config-yaml.ts'
 import { sayFunction } from './said.ts'
 
 export interface DetectScript {
-  /** Its name in /opt/mesosphere/bin. */
+  /** Where nodes have it. */
   readonly program: string
   /** As config.yaml names it, such as `genconf/ip-detect`. */
   readonly source: string
@@ -33,7 +33,14 @@ export const listDetectScripts = (settings: Settings): readonly DetectScript[] =
     if (source === '' || settings.has(`${key}_contents`)) return []
     // The installer runs in `/` of its container, with genconf mounted there.
     const normalized = posix.resolve('/', source).slice(1)
-    return [{ program, source: normalized, decides, isOptional: key === 'fault_domain_detect' }]
+    return [
+      {
+        program: `/opt/mesosphere/bin/${program}`,
+        source: normalized,
+        decides,
+        isOptional: key === 'fault_domain_detect',
+      },
+    ]
   })
 
 /** `hashScript FILE`. The installer reads them as text, which turns CRLF into LF. */

@@ -2,9 +2,10 @@
 import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
-import type { DcosPlan } from './dcos-plan.ts'
-import type { Gate, LanePart, Part, PlanLock, Step } from './types.ts'
+import type { Gate, LanePart, Part, Plan, PlanLock, Step } from './types.ts'
 
+// dcos-plan.ts needs this file to read a plan.
+type DcosPlan = Plan<Action, Check>
 type DcosPart = Part<Action, Check>
 type PartName = Action['do'] | Check['ask']
 

@@ -91,7 +91,7 @@ describe('the plan', needs, () => {
     ['rm genconf/ip-detect', {}, ['genconf/ip-detect is missing']],
     ['echo echo eth1 >genconf/ip-detect', { ip_detect_contents: 'echo eth0' }, []],
     ['echo x >genconf/own', { ip_detect_filename: '/genconf/own' }, ['genconf/own differs']],
-    [':', { ip_detect_filename: 'genconf/../etc/own' }, ['for detect_ip was not compared']],
+    [':', { ip_detect_filename: 'genconf/../etc/own' }, ['detect_ip was not compared']],
     ['echo x >genconf/ip-detect-public', {}, []],
     ['echo x >genconf/ip-detect-public', { ip_detect_public_filename: 'genconf/ip-detect-public' }, ['public address']],
     ['echo x >genconf/six', { ip6_detect_filename: 'genconf/six' }, ['IPv6 address']],

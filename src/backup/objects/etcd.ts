@@ -41,7 +41,7 @@ export TMPDIR="$staging"
 runLimited "$seconds" ${backUpEtcd} "$staging/etcd.tar.gz" >&2
 case $? in
   0) ;;
-  ${timedOutExit}) echo "dcos-etcdctl did not finish within $seconds s; $advice" >&2; exit ${timedOutExit} ;;
+  ${timedOutExit}) echo "the export did not finish within $seconds s; $advice" >&2; exit ${timedOutExit} ;;
   *) exit 3 ;;
 esac
 exec 3<"$staging/etcd.tar.gz" || exit 3

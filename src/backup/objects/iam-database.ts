@@ -11,7 +11,7 @@ const script = `${runLimitedFunctions}
 dump=$(runLimited ${exportTimeoutSeconds} ${backUpIam} && echo .)
 code=$?
 [ "$code" -ne ${timedOutExit} ] ||
-  echo 'iam-database-backup did not finish within ${exportTimeoutSeconds} s; see why:  ${logsOf('iamDatabase')}' >&2
+  echo 'the dump did not finish within ${exportTimeoutSeconds} s; see why:  ${logsOf('iamDatabase')}' >&2
 [ "$code" -eq 0 ] || exit "$code"
 printf %s "\${dump%.}"
 `

@@ -30,13 +30,13 @@ export async function compareDetectScripts(
     const { value } = readSaid(await askAsRoot(world, node, hashScriptsScript, options))
     return args.map((_, at) => value(String(at)))
   }
-  const installedPath = ({ program }: { program: string }) => `/opt/mesosphere/bin/${program}`
+  const programs = scripts.map(({ program }) => program)
   const files = scripts.map(({ file }) => file)
-  const [next, running] = await Promise.all([hashOn(bootstrapName, files), hashOn(master, scripts.map(installedPath))])
+  const [next, running] = await Promise.all([hashOn(bootstrapName, files), hashOn(master, programs)])
   const changes = scripts.flatMap((script, at) => {
     const isUnused = script.isOptional && !running[at] && settings.get('fault_domain_enabled') !== true
     if (next[at] === running[at] || isUnused) return []
-    const change = next[at] ? `differs from ${installedPath(script)} on ${master}` : 'is missing'
+    const change = next[at] ? `differs from ${script.program} on ${master}` : 'is missing'
     return [`${script.source} ${change}. It decides ${script.decides} of every node.`]
   })
   const uncompared = all

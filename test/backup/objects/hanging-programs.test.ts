@@ -93,8 +93,8 @@ describe('a program of DC/OS that hangs', unless(notInstalled(['bash', 'timeout'
 
   test.each([
     ['etcd', 'no-cluster-dns', /within 10 s; master.dcos.thisdcos.directory does not resolve.* --unit dcos-net$/],
-    ['etcd', 'etcd-export-hangs', /dcos-etcdctl did not finish within 60 s.* --unit dcos-etcd$/],
-    ['iam-database', 'iam-dump-hangs', /iam-database-backup did not finish within 60 s.* --unit dcos-cockroach$/],
+    ['etcd', 'etcd-export-hangs', /the export did not finish within 60 s.* --unit dcos-etcd$/],
+    ['iam-database', 'iam-dump-hangs', /the dump did not finish within 60 s.* --unit dcos-cockroach$/],
   ] as const)('for %s with %s ends with its children, once on each master', async (what, fault, why) => {
     vi.useFakeTimers({ toFake: ['performance'] })
     const nodes = masters(onAll(fault))
