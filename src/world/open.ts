@@ -153,6 +153,6 @@ export async function checkIdentity(
   const reinstall = `if its disk was replaced:  dcosctl node reinstall ${node.name} --accept empty-machine --reason '…'`
   const next = [reinstall, ...ending.next]
   if (node.role !== 'master') throw new EmptyMachine(node.name, { ...ending, next })
-  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}.`
+  const what = `The machine that answers as ${node.name} is empty, or is not the one in the cluster file: ${wrong.join('; ')}`
   throw new EmptyMasterError(node.name, { ...ending, what, next })
 }

@@ -26,7 +26,7 @@ refuseWritable() {
 # guarded SKIPPED FOLDER...: where root writes or executes. Only root can enter the installer's own folder.
 guarded() {
   skipped=$1; shift
-  find -H "$@" \\( -path "$bundles/work" -o -path "$skipped" \\) -prune -o \\( -type d -o -type l -o -path "$genconf/bin/*" \\) -print 2>/dev/null
+  find -H "$@" \\( -path "$bundles/work" -o -path "$skipped" \\) -prune -o \\( -type d -o -type l -o -path "$genconf/bin/*" \\) -print 2>/dev/null || :
 }
 refuseForeign() { refuseWritable "$(guarded '' "$genconf" "$serve" "$bundles")" "$@"; }
 `
