@@ -43,7 +43,7 @@ function masters(faults: Readonly<Record<string, string>>, onExport = () => {}) 
 
   function sh(name: string, script: string) {
     const env = { PATH: `${top}/${name}/bin:${process.env.PATH}`, TMPDIR: `${top}/${name}/tmp` }
-    return spawnSync('sh', ['-c', inside(name, script)], { env, timeout: 45_000 })
+    return spawnSync('sh', ['-c', inside(name, script)], { env, timeout: 45_000, killSignal: 'SIGKILL' })
   }
   const fake = fakeWorld()
   const host = async (name: string): Promise<Host> => ({
