@@ -1,7 +1,7 @@
 #!/bin/bash
 # Simulated by the dcosctl lab: upgrades a node. Options, refusals, order and defects are those of the script
 # that DC/OS 2.2 generates (dcos/dcos dcos_installer/upgrade.py). Of its text, only what dcosctl parses is kept:
-# the next line, the words before the two versions, and the line that activates the packages.
+# the next line, the words before the two versions, and the two calls of pkgpanda.
 #   dcos image commit: {{ commit }}
 # Made at {{ time }}.
 set -euo pipefail
@@ -45,11 +45,10 @@ mkdir -p /var/lib/lab
 echo "$(date -u +%FT%TZ) $from $to" >>/var/lib/lab/upgrade-executions
 
 echo "${roles[0]}: replacing the packages of $from with those of $to"
-exec {shown}>&1
-$loud || exec >/dev/null
-pkgpanda fetch --repository-url={{ url }} {{ packages }}
-pkgpanda activate {{ packages }}
-exec >&$shown
+exec 3>&1
+$loud || exec 3>/dev/null
+pkgpanda fetch --repository-url={{ url }} {{ packages }} >&3
+pkgpanda activate {{ packages }} >&3
 $checks || exit 0
 
 # The runner gets `&&` as a word, so this proves nothing either. The original for 1.11 does check.
