@@ -66,6 +66,8 @@ function instrument(script: string): string {
 
   const visit = (command: Command, counts: boolean): void => {
     if (command.kind === 'compound') {
+      // bash 4.2 turns every exit by `set -e` in a subshell into 1, but not that of a lone program.
+      if (command.isSubshell && command.bodies.flat().flatMap(({ pipelines }) => pipelines).length === 1) return
       for (const block of command.conditions) visitBlock(block, true)
       if (counts) for (const block of command.bodies) visitBlock(block)
       return

@@ -17,7 +17,12 @@ export type Command =
       readonly words: readonly Word[]
       readonly hasSubstitution: boolean
     }
-  | { readonly kind: 'compound'; readonly conditions: readonly ShellBlock[]; readonly bodies: readonly ShellBlock[] }
+  | {
+      readonly kind: 'compound'
+      readonly isSubshell: boolean
+      readonly conditions: readonly ShellBlock[]
+      readonly bodies: readonly ShellBlock[]
+    }
 
 interface Pipeline {
   /** The operator before it. */
@@ -146,7 +151,7 @@ class Parser {
       until(/do/y, opened === 'for' ? [] : conditions)
       until(/done/y, bodies)
     }
-    return { kind: 'compound', conditions, bodies }
+    return { kind: 'compound', isSubshell: opened === '(', conditions, bodies }
   }
 
   #simple(): Command {
