@@ -1,13 +1,22 @@
 // Checks that ZooKeeper has no quorum, and that a member's files are readable.
+import { because } from '../base/errors.ts'
 import { isReadable } from '../cluster/member-on-disk.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
+import { isOutage } from '../survey/outage.ts'
 import { lookForQuorum, membersAtRest } from '../survey/zookeeper-at-rest.ts'
+import { masterNames } from '../world/world.ts'
 import type { Ask } from './checker.ts'
 
 export const zookeeperAtRest: Ask<'zookeeper-at-rest'> = async ({ masters }, world) => {
   const wanted = 'no quorum, and a master whose files can be read'
-  if ((await lookForQuorum(world)) === 'serves') {
+  const quorum = await lookForQuorum(world)
+  if (quorum === 'serves') {
     return { well: false, saw: 'ZooKeeper has a quorum again', wanted, remedy: 'take a normal backup:  dcosctl backup' }
+  }
+  // Masters that are off explain themselves, but one server at least has to show that it does not serve.
+  if (quorum !== 'none' && (quorum.unknown.length === masterNames(world).length || !quorum.unknown.every(isOutage))) {
+    const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.unknown.map(because))].join('; ')}`
+    return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }
   }
   const members = (await membersAtRest(world)).filter(({ name }) => masters.includes(name))
   const [best] = members.filter(isReadable)

@@ -7,7 +7,7 @@ import { Failed, refused } from '../base/errors.ts'
 import { waitingFor } from '../output/waiting.ts'
 import { provesDown } from '../survey/outage.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
-import { sessionOptions } from '../survey/zookeeper-session.ts'
+import { openUnlessCutOff } from '../survey/zookeeper-session.ts'
 import { idInZookeeper } from '../world/kind.ts'
 import type { World } from '../world/world.ts'
 import { readClusterId } from '../zookeeper/session/cluster-id.ts'
@@ -36,9 +36,10 @@ export async function openLockSession(world: World, folder: string | undefined):
 
 /** Continues the session of a run on this workstation, if it is still alive. */
 export async function reopenLockSession(world: World, folder: string): Promise<Session> {
-  const options = await sessionOptions(world)
   const kept = await readKept(folder)
-  const session = await (kept ? reopenSession({ ...options, resume: kept }) : openSession(options))
+  const session = await openUnlessCutOff(world, options =>
+    kept ? reopenSession({ ...options, resume: kept }) : openSession(options),
+  )
   try {
     return await checkedSession(world, session, folder)
   } catch (error) {
@@ -87,7 +88,7 @@ export async function readLockAtOnce(world: World): Promise<LockState> {
 }
 
 const newSession = async (world: World): Promise<Session> =>
-  waitingFor('a session in', 'ZooKeeper', openSession(await sessionOptions(world)))
+  waitingFor('a session in', 'ZooKeeper', openUnlessCutOff(world, openSession))
 
 async function withSession<T>(world: World, question: (session: Session) => Promise<T>): Promise<T> {
   const session = await newSession(world)

@@ -1,9 +1,11 @@
 // How each master stands, whatever is wrong with the others.
+
 import { because } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
 import { leadsOf, marathonLeaderAddress } from '../survey/leaders.ts'
 import { healthOf } from '../survey/master-health.ts'
 import { askNode } from '../survey/node.ts'
+import { isConnectionFailure } from '../survey/outage.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
 import type { World } from '../world/world.ts'
 import type { ListedNode } from './listed-node.ts'
@@ -29,9 +31,11 @@ async function listMaster(
   const master = { name, address, role: 'master', leads, used: null } as const
   if (node.status === 'rejected')
     return { ...master, version: null, state: 'unreachable', reason: because(node.reason) }
-  const failed = [zookeeper, mesos].flatMap(one => (one.status === 'rejected' ? [because(one.reason)] : []))
+  const errors = [zookeeper, mesos].flatMap((one): unknown[] => (one.status === 'rejected' ? [one.reason] : []))
+  const failed = errors.map(because)
   if (health?.recovered === false) failed.push('its Mesos master has not recovered its registry')
   const version = node.value.version ?? null
   if (failed.length === 0) return { ...master, version, state: 'active' }
-  return { ...master, version, state: 'not active', reason: failed.join('; ') }
+  const isUnknown = errors.every(isConnectionFailure) && health?.recovered !== false
+  return { ...master, version, state: isUnknown ? 'unreachable' : 'not active', reason: failed.join('; ') }
 }

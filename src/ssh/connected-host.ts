@@ -5,7 +5,9 @@ import type { Duplex, Readable } from 'node:stream'
 import type { Secret } from '../base/secret.ts'
 import type { ServiceAnswer } from '../http/service.ts'
 import { waitingFor } from '../output/waiting.ts'
+import { carriedBy, carrierOf } from './carriers.ts'
 import type { SshConnection } from './connection.ts'
+import { startDeadline } from './deadline.ts'
 import { ForwardingRefused, TooMuchOutput } from './errors.ts'
 import type { Host, HttpRequest, RunAs, RunOptions, ScriptResult, StreamOptions } from './host.ts'
 import { exchange } from './http-exchange.ts'
@@ -88,7 +90,7 @@ export class ConnectedHost implements Host {
     const address = loopback ? '127.0.0.1' : this.address
     if (this.#forwards || !this.#relays) {
       try {
-        return await this.#line.forward(address, port, { within })
+        return carriedBy(this.#line, await this.#line.forward(address, port, { within }))
       } catch (error) {
         if (!(error instanceof ForwardingRefused) || !this.#relays) throw error
         this.#forwards = false
@@ -98,10 +100,13 @@ export class ConnectedHost implements Host {
   }
 
   async http(request: HttpRequest): Promise<ServiceAnswer> {
-    const where = { node: this.name, address: this.address }
-    const began = performance.now()
     const connection = await this.connect(request.port, request)
-    return exchange(where, request, connection, Math.max(1, request.within - (performance.now() - began)))
+    return exchange(
+      { node: this.name, address: this.address },
+      request,
+      connection,
+      carrierOf(connection) ?? this.#line,
+    )
   }
 
   async put(
@@ -115,7 +120,6 @@ export class ConnectedHost implements Host {
 
   async #collect(script: string, options: RunOptions): Promise<ScriptResult> {
     const { purpose = 'a script', as, args = [], stdin, within, signal, maxBytes = usualOutput } = options
-    const began = performance.now()
     const talk = {
       purpose,
       script,
@@ -126,11 +130,9 @@ export class ConnectedHost implements Host {
       strict: false,
       idleWithin: undefined,
     }
-    const { stdout, ended, cut } = await runOver(this.#line, talk, { within, signal })
-    const timer = setTimeout(
-      () => cut(this.#line.late('a script', within)),
-      Math.max(1, within - (performance.now() - began)),
-    )
+    const { stdout, ended, cut, onSent } = await runOver(this.#line, talk, { within, signal })
+    const deadline = startDeadline(this.#line, within, trouble => cut(trouble ?? this.#line.late('a script', within)))
+    onSent(deadline.moved)
     const stop = () => cut(this.#line.calledOff('a script'))
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted) stop()
@@ -140,12 +142,13 @@ export class ConnectedHost implements Host {
       for await (const chunk of stdout) {
         chunks.push(chunk)
         size += chunk.length
+        deadline.moved(chunk.length)
         if (size > maxBytes)
           throw new TooMuchOutput(this.name, { what: `a script on ${this.name} printed more than ${maxBytes} bytes` })
       }
       return { ...(await ended), stdout: Buffer.concat(chunks).toString('utf8') }
     } finally {
-      clearTimeout(timer)
+      deadline.clear()
       signal?.removeEventListener('abort', stop)
     }
   }

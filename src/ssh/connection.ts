@@ -1,6 +1,9 @@
 // One SSH connection: opens channels with time limits, and reports when it drops.
+
 import type { Duplex } from 'node:stream'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { Client, ClientChannel } from 'ssh2'
+import { startDeadline } from './deadline.ts'
 import {
   Aborted,
   ForwardingRefused,
@@ -11,6 +14,7 @@ import {
   TimeLimitPassed,
   Unreachable,
 } from './errors.ts'
+import type { Heartbeat } from './heartbeat.ts'
 
 /**
  * sshd allows 10 sessions per connection by default (sshd_config(5), MaxSessions); two are left as
@@ -21,6 +25,9 @@ const sessionsAtOnce = 8
 /** In ms. sshd still counts a session for a moment after its channel closed. */
 const untilNextTry = 50
 
+/** For a peer that sends, but never answers a ping. 2 MiB for each of five nodes pass in this time at 140 kbit/s. */
+const maxRoundTripMs = 600_000
+
 export interface Limits {
   readonly within: number
   readonly signal?: AbortSignal | undefined
@@ -29,6 +36,7 @@ export interface Limits {
 export class SshConnection {
   readonly node: string
   readonly user: string
+  readonly heartbeat: Heartbeat
   readonly #client: Client
   readonly #waiting = new Set<(error: NodeError) => void>()
   readonly #queue: { resolve(): void; over(): boolean }[] = []
@@ -38,12 +46,34 @@ export class SshConnection {
   #dropped: NodeError | undefined
 
   /** `client` must be logged in. */
-  constructor(node: string, user: string, client: Client) {
+  constructor(node: string, user: string, client: Client, heartbeat: Heartbeat) {
+    this.heartbeat = heartbeat
     this.node = node
     this.user = user
     this.#client = client
     client.on('error', error => this.#drop(error.message))
     client.on('close', () => this.#drop('the connection was closed'))
+    // A tunnel stays half open when the node hangs up.
+    client.on('end', () => this.close('the connection was closed'))
+    heartbeat.start(why => this.close(why))
+  }
+
+  /**
+   * Tests the line. Undefined if it has been answering promptly since `time`, of `performance.now()`: then silence since that time
+   * is that of a script or a service.
+   */
+  async troubleSince(time: number): Promise<NodeError | undefined> {
+    const over = new AbortController()
+    const isLate = await Promise.race([
+      this.heartbeat.roundTrip(),
+      pause(maxRoundTripMs, true, { ref: false, signal: over.signal }),
+    ])
+    over.abort()
+    if (this.#dropped || !(isLate || this.heartbeat.hasLaggedSince(time))) return this.#dropped
+    return new Unreachable(this.node, {
+      what: `the SSH connection to ${this.node} stalls, so that no answer came in time`,
+      next: [`check the network between this host and ${this.node}`],
+    })
   }
 
   /** The reason, once the connection is lost. */
@@ -128,7 +158,7 @@ export class SshConnection {
 
   /**
    * Makes the node open a TCP connection. @throws ForwardingRefused, PortClosed, TimeLimitPassed,
-   * SshConnectionLost
+   * Unreachable, SshConnectionLost
    */
   async forward(address: string, port: number, limits: Limits): Promise<Duplex> {
     const closed = () => {
@@ -153,8 +183,8 @@ export class SshConnection {
   }
 
   /** Destroys the socket: ending it properly could wait for minutes on a dead connection. */
-  close(): void {
-    this.#drop('dcosctl closed the connection')
+  close(why = 'dcosctl closed the connection'): void {
+    this.#drop(why)
     this.#client.destroy()
   }
 
@@ -173,7 +203,7 @@ export class SshConnection {
       settled = true
       reject(error)
     }
-    const timer = setTimeout(() => fail(this.late(what, within)), within)
+    const deadline = startDeadline(this, within, trouble => fail(trouble ?? this.late(what, within)))
     const calledOff = () => fail(this.calledOff(what))
     signal?.addEventListener('abort', calledOff, { once: true })
     const forget = this.onDrop(fail)
@@ -190,7 +220,7 @@ export class SshConnection {
     }
     return promise.finally(() => {
       settled = true
-      clearTimeout(timer)
+      deadline.clear()
       signal?.removeEventListener('abort', calledOff)
       forget()
     })
@@ -225,22 +255,16 @@ export class SshConnection {
     }
   }
 
-  /** Reasons of RFC 4254, 5.1: 1 is administratively prohibited, 2 is connect failed. */
+  /**
+   * Reasons of RFC 4254, 5.1: 1 is administratively prohibited, 2 is connect failed. sshd sends 2 for every failed connect, with
+   * strerror's text in English (OpenSSH channels.c, channel_post_connecting).
+   */
   #refusal(error: Error, address: string, port: number): NodeError {
     const reason = 'reason' in error ? error.reason : undefined
-    const at = `${address}:${port}`
-    if (reason === 2) return nothingListens(this.node, address, port)
-    // Seen by operators only of a jump host: on nodes, `Relays` takes over.
-    if (reason === 1)
-      return new ForwardingRefused(this.node, {
-        what: `the jump host ${this.node} does not forward connections to ${at}`,
-        next: [`on ${this.node}, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`],
-        cause: error,
-      })
-    return new Unreachable(this.node, {
-      what: `${this.node} opened no connection to ${at}: ${error.message}`,
-      cause: error,
-    })
+    const text = error.message.replace('(SSH) Channel open failure: ', '') || 'no reason given'
+    const ending = { what: `${this.node} opened no connection to ${address}:${port}: ${text}` }
+    if (reason === 2 && text === 'Connection refused') return nothingListens(this.node, address, port)
+    return this.#dropped ?? new (reason === 1 ? ForwardingRefused : Unreachable)(this.node, ending)
   }
 
   #drop(why: string): void {
@@ -250,6 +274,7 @@ export class SshConnection {
       state: 'Commands that were running there may or may not have finished.',
     })
     this.#dropped = dropped
+    this.heartbeat.stop()
     const waiting = [...this.#waiting]
     this.#waiting.clear()
     for (const callback of waiting) callback(dropped)

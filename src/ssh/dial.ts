@@ -1,10 +1,22 @@
 // Connects to an SSH server: TCP or a tunnel, host key, login.
+import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
 import ssh2, { type Algorithms, type AnyAuthMethod, type ServerHostKeyAlgorithm } from 'ssh2'
-import { hasCode } from '../base/errors.ts'
+import { because, hasCode } from '../base/errors.ts'
 import { fingerprint } from '../formats/ssh-key.ts'
 import { SshConnection } from './connection.ts'
-import { HostKeyChanged, HostKeyUnknown, LoginRefused, type NodeError, showHostKeys, Unreachable } from './errors.ts'
+import {
+  ForwardingRefused,
+  HostKeyChanged,
+  HostKeyUnknown,
+  LoginRefused,
+  type NodeError,
+  PortClosed,
+  showHostKeys,
+  TimeLimitPassed,
+  Unreachable,
+} from './errors.ts'
+import { Heartbeat, type Keepalive } from './heartbeat.ts'
 import { ChosenKeysAgent, expandTilde, type Identity } from './identities.ts'
 import { type KnownKey, keyType, knownHostsName, verifyKey } from './known-hosts.ts'
 import { quote, quoteIfNeeded } from './quote.ts'
@@ -25,15 +37,6 @@ export interface SshTarget {
   readonly known: readonly KnownKey[]
   /** Where an unknown key would be added, for messages. */
   readonly knownHostsFile: string
-}
-
-export interface Keepalive {
-  /** Milliseconds for TCP, handshake and login together. */
-  readonly connectWithin: number
-  /** In ms. */
-  readonly keepaliveEvery: number
-  /** The connection drops after (this + 1) × keepaliveEvery of silence. */
-  readonly keepaliveMisses: number
 }
 
 /** AES-GCM is about twice as fast as CTR with a MAC. EL7's OpenSSH 7.4 has it. */
@@ -59,11 +62,42 @@ function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
   return hostKeyTypes.filter(type => types.includes(type)).flatMap(type => algorithmsOf[type] ?? [])
 }
 
-/**
- * `tunnel` is a connection through a jump host.
- * @throws Unreachable, HostKeyUnknown, HostKeyChanged, LoginRefused
- */
-export function dial(target: SshTarget, pulse: Keepalive, tunnel?: Duplex): Promise<SshConnection> {
+/** @throws Unreachable, HostKeyUnknown, HostKeyChanged, LoginRefused */
+export async function dial(target: SshTarget, pulse: Keepalive, jump?: SshConnection): Promise<SshConnection> {
+  const { host, port } = target
+  // Without noDelay, two packets of the handshake in a row would wait 40 ms for a delayed acknowledgement.
+  if (!jump) return logIn(target, pulse, connect({ host, port, noDelay: true }), undefined)
+  const tunnel = await jump.forward(host, port, { within: pulse.connectWithin }).catch((error: unknown) => {
+    throw noTunnel(target, jump.node, error)
+  })
+  const line = await logIn(target, pulse, tunnel, jump)
+  line.onDrop(jump.onDrop(({ message }) => line.close(message)))
+  return line
+}
+
+/** Whatever the jump host found at the node's SSH port says nothing about the services there. */
+function noTunnel(target: SshTarget, jump: string, error: unknown): Unreachable {
+  const why =
+    error instanceof PortClosed
+      ? 'Connection refused'
+      : error instanceof TimeLimitPassed
+        ? 'no answer in time'
+        : because(error).replace(/^.* opened no connection to \S+ /, '')
+  // OpenSSH 7.4 also says "prohibited" where it has no route, or can't resolve the name (its serverloop.c).
+  const allow = `if ${jump} forbids it, allow it with \`AllowTcpForwarding local\` and PermitOpen in its sshd_config`
+  return new Unreachable(target.name, {
+    what: `${where(target)} can't be reached by SSH from the jump host ${jump}: ${why}`,
+    state: notAsked,
+    next: [...(error instanceof ForwardingRefused ? [allow] : []), `on ${jump}, see why:  ${sshLine(target)}`],
+  })
+}
+
+function logIn(
+  target: SshTarget,
+  pulse: Keepalive,
+  socket: Duplex,
+  jump: SshConnection | undefined,
+): Promise<SshConnection> {
   const client = new ssh2.Client()
   const { promise, resolve, reject } = Promise.withResolvers<SshConnection>()
   const tried: string[] = []
@@ -74,7 +108,7 @@ export function dial(target: SshTarget, pulse: Keepalive, tunnel?: Duplex): Prom
     settled = true
     clearTimeout(timer)
     client.destroy()
-    tunnel?.destroy()
+    socket.destroy()
     reject(error)
   }
   const unreachable = (why: string, cause?: unknown) =>
@@ -93,7 +127,7 @@ export function dial(target: SshTarget, pulse: Keepalive, tunnel?: Duplex): Prom
     if (settled) return client.destroy()
     settled = true
     clearTimeout(timer)
-    resolve(new SshConnection(target.name, target.user, client))
+    resolve(new SshConnection(target.name, target.user, client, new Heartbeat(client, socket, pulse, jump?.heartbeat)))
   })
   client.on('error', error => {
     if (error.level === 'agent') tried.push(`the agent failed (${error.message})`)
@@ -101,18 +135,17 @@ export function dial(target: SshTarget, pulse: Keepalive, tunnel?: Duplex): Prom
     else if (/no matching host key/i.test(error.message) && target.known.length) fail(noSuchKeyType(target))
     else unreachable(error.message, error)
   })
-  client.on('close', () => unreachable('the server closed the connection before the login'))
+  const hungUp = () => unreachable('the server closed the connection before the login')
+  client.on('end', hungUp).on('close', hungUp)
 
   const plain = target.known.filter(({ marker }) => marker === 'none').map(({ type }) => type)
   const algorithms = hostKeyAlgorithms(plain)
   const methods = loginMethods(target, tried)
   try {
     client.connect({
-      ...(tunnel ? { sock: tunnel } : { host: target.host, port: target.port }),
+      sock: socket,
       username: target.user,
       readyTimeout: 0, // the timer above covers it, and TCP too
-      keepaliveInterval: pulse.keepaliveEvery,
-      keepaliveCountMax: pulse.keepaliveMisses,
       algorithms: { cipher: ciphers, ...(algorithms.length ? { serverHostKey: algorithms } : {}) },
       hostVerifier: (key: Buffer) => {
         refusal = keyRefusal(target, key)
@@ -124,8 +157,6 @@ export function dial(target: SshTarget, pulse: Keepalive, tunnel?: Duplex): Prom
         else next(method.value)
       },
     })
-    // Before the handshake: two of its packets in a row would wait 40 ms for a delayed acknowledgement.
-    client.setNoDelay(true)
   } catch (error) {
     unreachable(error instanceof Error ? error.message : String(error), error)
   }

@@ -16,7 +16,7 @@ export class NodeError extends DcosctlError {
   }
 }
 
-/** TCP or the SSH handshake failed. Nothing was run on the node. */
+/** The way to the node or to its port failed: TCP, a tunnel, the handshake. It says nothing about a service. */
 export class Unreachable extends NodeError {}
 
 /** The connection was lost. What was running may or may not have finished. */
@@ -24,6 +24,10 @@ export class SshConnectionLost extends NodeError {}
 
 /** Our own time limit passed. The script may still be running. */
 export class TimeLimitPassed extends NodeError {}
+
+/** For waits before a service was asked, which must not read as its silence. */
+export const timeoutAsUnreachable = (error: unknown): unknown =>
+  error instanceof TimeLimitPassed ? new Unreachable(error.node, { what: error.message }) : error
 
 export class Aborted extends NodeError {}
 
@@ -69,9 +73,10 @@ export class LoginRefused extends NodeError {}
 /** sudo requires a password, refuses ours, or does not know the user. */
 export class SudoRefused extends NodeError {}
 
-/** sshd forbids TCP forwarding: that of a jump host, or of a node without bash. */
+/** sshd forbids TCP forwarding, and the node has no bash to do it. */
 export class ForwardingRefused extends NodeError {}
 
+/** The node itself refused a connection to the port. */
 export class PortClosed extends NodeError {}
 
 export const nothingListens = (node: string, address: string, port: number): PortClosed =>

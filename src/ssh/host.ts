@@ -30,7 +30,8 @@ export interface RunOptions {
   /** Without it, the script's stdin is empty. */
   readonly stdin?: Uint8Array
   /**
-   * Milliseconds. Then the call fails with `TimeLimitPassed`, but the script may still be running.
+   * Milliseconds, not counting a transfer that moves (`deadline.ts`). Then the call fails with `TimeLimitPassed`, but the
+   * script may still be running.
    */
   readonly within: number
   readonly signal?: AbortSignal
@@ -60,7 +61,7 @@ export interface HttpRequest {
   readonly path: string
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string
-  /** Milliseconds for the whole exchange. */
+  /** Milliseconds to connect, and again for the answer, not counting a transfer that moves. */
   readonly within: number
   /** Limit for the body, 32 MiB by default. */
   readonly maxBytes?: number
@@ -85,7 +86,7 @@ export interface Host {
   stream(script: string, options: StreamOptions): Promise<Readable>
   /**
    * A TCP connection from the node to `address:port`. Throws `PortClosed`; `ForwardingRefused` if
-   * sshd forwards nothing and there is no bash.
+   * sshd forwards nothing and there is no bash. Talk over it within `blamingCarrier`.
    */
   connect(
     port: number,

@@ -2,8 +2,9 @@
 import type { Secret } from '../base/secret.ts'
 import { ConnectedHost } from './connected-host.ts'
 import type { SshConnection } from './connection.ts'
-import { dial, type Keepalive, type SshTarget } from './dial.ts'
-import { LoginRefused, NotSupported } from './errors.ts'
+import { dial, type SshTarget } from './dial.ts'
+import { LoginRefused, NotSupported, timeoutAsUnreachable } from './errors.ts'
+import type { Keepalive } from './heartbeat.ts'
 import type { Host, Hosts } from './host.ts'
 import { Relays } from './relays.ts'
 import { type NodeToReach, routeTo, type SshSettings } from './route.ts'
@@ -92,7 +93,7 @@ class SharedHosts implements Hosts {
       return { line, password: await this.#options.sudoPassword?.() }
     } catch (error) {
       line.close()
-      throw error
+      throw timeoutAsUnreachable(error)
     }
   }
 
@@ -109,8 +110,7 @@ class SharedHosts implements Hosts {
       () => this.#dialAlong(via),
       line => line,
     )
-    const tunnel = await through.forward(last.host, last.port, { within: this.#options.pulse.connectWithin })
-    return this.#watched(await dial(last, this.#options.pulse, tunnel))
+    return this.#watched(await dial(last, this.#options.pulse, through))
   }
 
   /** A jump host is not idle while it carries a connection to a node. */

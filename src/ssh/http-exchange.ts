@@ -4,6 +4,8 @@ import { request } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { Failed } from '../base/errors.ts'
 import type { ServiceAnswer } from '../http/service.ts'
+import type { SshConnection } from './connection.ts'
+import { startDeadline } from './deadline.ts'
 import { SshConnectionLost, StrangeAnswer, TimeLimitPassed, TooMuchOutput } from './errors.ts'
 import type { HttpRequest } from './host.ts'
 
@@ -15,16 +17,23 @@ interface Where {
 }
 
 /**
- * Closes the connection afterwards. @throws TimeLimitPassed, SshConnectionLost, StrangeAnswer,
- * TooMuchOutput
+ * Closes the connection afterwards. @throws TimeLimitPassed, Unreachable, SshConnectionLost,
+ * StrangeAnswer, TooMuchOutput
  */
-export function exchange(where: Where, asked: HttpRequest, connection: Duplex, within: number): Promise<ServiceAnswer> {
+export function exchange(
+  where: Where,
+  asked: HttpRequest,
+  connection: Duplex,
+  line: Pick<SshConnection, 'troubleSince' | 'onDrop'>,
+): Promise<ServiceAnswer> {
   const { promise, resolve, reject } = Promise.withResolvers<ServiceAnswer>()
   const maxBytes = asked.maxBytes ?? defaultMaxBytes
   const what = describe(where, asked)
   const late = () =>
-    reject(new TimeLimitPassed(where.node, { what: `${what} was not answered within ${asked.within / 1000} s` }))
-  const timer = setTimeout(late, within)
+    new TimeLimitPassed(where.node, { what: `${what} was not answered within ${asked.within / 1000} s` })
+  const deadline = startDeadline(line, asked.within, trouble => reject(trouble ?? late()))
+  // An answer without a length would seem to end here.
+  const forget = line.onDrop(reject)
   const broken = (error: Error) => {
     // Node's HTTP parser uses codes that begin with HPE_; in all other cases the service went away.
     const Kind = 'code' in error && String(error.code).startsWith('HPE_') ? StrangeAnswer : SshConnectionLost
@@ -51,6 +60,7 @@ export function exchange(where: Where, asked: HttpRequest, connection: Duplex, w
     response.on('data', (chunk: Buffer) => {
       chunks.push(chunk)
       size += chunk.length
+      deadline.moved(chunk.length)
       if (size > maxBytes) reject(tooMuch(where.node, what, maxBytes))
     })
     response.on('error', broken)
@@ -61,7 +71,8 @@ export function exchange(where: Where, asked: HttpRequest, connection: Duplex, w
   })
   sent.end(asked.body)
   return promise.finally(() => {
-    clearTimeout(timer)
+    deadline.clear()
+    forget()
     sent.destroy()
     connection.destroy()
   })

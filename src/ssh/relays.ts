@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { ClientChannel } from 'ssh2'
-import { withTimeLimit } from '../base/time-limit.ts'
+import { carriedBy } from './carriers.ts'
 import type { Limits, SshConnection } from './connection.ts'
-import { endOfOutput, ForwardingRefused, nothingListens, Unreachable } from './errors.ts'
+import { endOfOutput, ForwardingRefused, nothingListens, timeoutAsUnreachable, Unreachable } from './errors.ts'
 import { unframer } from './framing.ts'
 import { quote } from './quote.ts'
 
@@ -29,19 +29,25 @@ export class Relays {
     this.#dial = dial
   }
 
-  /** @throws PortClosed, ForwardingRefused, Unreachable, TimeLimitPassed, and what dialling throws */
+  /** @throws PortClosed, ForwardingRefused, Unreachable, and what dialling throws */
   async connect(node: string, address: string, port: number, { within }: Limits): Promise<Duplex> {
     const began = performance.now()
     const left = () => ({ within: Math.max(1, within - (performance.now() - began)) })
     const token = randomBytes(16).toString('hex')
     const command = `exec env LC_ALL=C bash --norc -c ${quote(relayScript)} dcosctl ${token} ${quote(address)} ${port}`
-    const { line, channel } = await this.#inTurn(() => this.#session(command, left()))
-    const ready = opened(channel, token, said => refusal(node, address, port, said))
-    const late = () => line.late(`connecting to ${address}:${port}`, within)
-    return withTimeLimit(left().within, ready, late).catch(error => {
-      channel.destroy()
-      throw error
+    const { line, channel } = await this.#inTurn(() => this.#session(command, left())).catch((error: unknown) => {
+      throw timeoutAsUnreachable(error)
     })
+    const ready = opened(channel, token, said => refusal(node, address, port, said))
+    ready.catch(() => {}) // `wait` does not start on a connection that is lost already.
+    try {
+      const what = `connecting to ${address}:${port}`
+      return carriedBy(line, await line.wait<Duplex>(what, left(), (resolve, reject) => ready.then(resolve, reject)))
+    } catch (error) {
+      channel.destroy()
+      // A login shell that hangs looks the same as a port that does not answer.
+      throw timeoutAsUnreachable(error)
+    }
   }
 
   /** One after the other, so that callers who come at once share what is dialled. */

@@ -4,11 +4,13 @@ import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import type { Secret } from '../base/secret.ts'
 import type { Limits, SshConnection } from './connection.ts'
+import { type Deadline, progressBytes, startDeadline } from './deadline.ts'
 import { endOfOutput, type NodeError, ScriptFailed, StrangeAnswer } from './errors.ts'
 import { type FailedProgram, reportingFailures, takeFailures } from './failed-program.ts'
 import { commandLine, payload, type Sudo, sudoAsksAgain, unframer } from './framing.ts'
 import type { RunAs, ScriptResult } from './host.ts'
 import { scriptAsUser } from './other-user.ts'
+import { sendInput } from './send-input.ts'
 import { sudoRefusal } from './sudo.ts'
 
 /** The last bytes of stderr that are kept for errors. */
@@ -34,6 +36,8 @@ export interface RunningScript {
   /** Rejects with the reason why the script's output ended early. */
   readonly ended: Promise<Omit<ScriptResult, 'stdout'>>
   cut(error: NodeError): void
+  /** Tells how many more bytes of stdin have arrived. */
+  onSent(listener: (bytes: number) => void): void
 }
 
 /**
@@ -51,7 +55,8 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
   let stderr: Buffer = Buffer.alloc(0)
   let lastFailed: FailedProgram | undefined
   let over = false
-  let idle: NodeJS.Timeout | undefined
+  let idle: Deadline | undefined
+  let sent = (_bytes: number): void => {}
   const ready = Promise.withResolvers<void>()
   const ended = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
   ready.promise.catch(() => {}) // awaited below; a failure after the deadline was reported already
@@ -72,11 +77,12 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
 
   const watchIdle = () => {
     if (talk.idleWithin === undefined || over) return
-    if (idle) idle.refresh()
-    else idle = setTimeout(() => finish(line.late('the next output', talk.idleWithin ?? 0)), talk.idleWithin)
+    const late = (trouble?: NodeError) => finish(trouble ?? line.late('the next output', talk.idleWithin ?? 0))
+    if (idle) idle.moved(progressBytes)
+    else idle = startDeadline(line, talk.idleWithin, late)
   }
   const restIdle = () => {
-    clearTimeout(idle)
+    idle?.clear()
     idle = undefined
   }
 
@@ -111,7 +117,7 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
       const reporting = reportingFailures(talk.script, token)
       const script = typeof talk.as === 'string' ? reporting : scriptAsUser(talk.as, reporting)
       channel.write(payload(token, script, talk.args))
-      channel.end(talk.stdin)
+      void sendInput(line, channel, talk.stdin ?? new Uint8Array(), bytes => sent(bytes))
       ready.resolve()
     }
     watchIdle()
@@ -150,7 +156,10 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
 
   if (sudo === 'with-password') channel.write(`${talk.sudoPassword?.reveal()}\n`)
   channel.resume()
-  const conversation = { stdout, ended: ended.promise, cut: finish }
+  const onSent = (listener: typeof sent) => {
+    sent = listener
+  }
+  const conversation = { stdout, ended: ended.promise, cut: finish, onSent }
   try {
     await line.wait<void>('the login shell', limits, (resolve, reject) => ready.promise.then(resolve, reject))
   } catch (error) {

@@ -1,9 +1,11 @@
 // Until when the certificate is valid that a port of a node presents.
+
 import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { because, ifThere } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
-import { PortClosed } from '../ssh/errors.ts'
+import { blamingCarrier } from '../ssh/carriers.ts'
+import { NodeError, PortClosed } from '../ssh/errors.ts'
 import type { World } from '../world/world.ts'
 
 const port = 443
@@ -19,10 +21,11 @@ export async function adminRouterCertificate({ hosts }: Pick<World, 'hosts'>, no
   if (!socket) return `nothing listens on port ${port}`
   const secured = connect({ socket, rejectUnauthorized: false })
   try {
-    await once(secured, 'secureConnect', { signal: AbortSignal.timeout(within) })
+    await blamingCarrier(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(within) }))
     const { valid_to: until } = secured.getPeerCertificate()
     return new Date(until)
   } catch (error) {
+    if (error instanceof NodeError) throw error
     return `port ${port} speaks no TLS: ${because(error)}`
   } finally {
     secured.destroy()

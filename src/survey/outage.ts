@@ -1,7 +1,16 @@
 // Tells errors apart: what may pass by itself, such as a restart, and what is surely down.
 import { DcosctlError } from '../base/errors.ts'
 import { UnexpectedAnswer } from '../http/service.ts'
-import { PortClosed, SshConnectionLost, TimeLimitPassed, Unreachable } from '../ssh/errors.ts'
+import {
+  ForwardingRefused,
+  HostKeyChanged,
+  HostKeyUnknown,
+  LoginRefused,
+  PortClosed,
+  SshConnectionLost,
+  TimeLimitPassed,
+  Unreachable,
+} from '../ssh/errors.ts'
 import { ConnectionLost, NoServer, SessionExpired } from '../zookeeper/session/errors.ts'
 import { ZooKeeperDown } from './zookeeper-server.ts'
 
@@ -39,3 +48,9 @@ export const provesDown = (error: unknown): boolean =>
   (error instanceof AggregateError && error.errors.every(provesDown)) ||
   (error instanceof NoLeader && error.unasked.every(provesDown)) ||
   (error instanceof UnexpectedAnswer && !isStranger(error))
+
+/** Whether the way to a node or its port failed, so that the service was not heard. */
+export const isConnectionFailure = (error: unknown): boolean =>
+  [Unreachable, SshConnectionLost, ForwardingRefused, LoginRefused, HostKeyChanged, HostKeyUnknown].some(
+    kind => error instanceof kind,
+  )

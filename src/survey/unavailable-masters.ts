@@ -6,7 +6,7 @@ import type { NodeName } from '../plan/types.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { healthOf } from './master-health.ts'
 import { askNode } from './node.ts'
-import { isOutage } from './outage.ts'
+import { isConnectionFailure, isOutage } from './outage.ts'
 import { serverState } from './zookeeper-server.ts'
 
 /**
@@ -29,12 +29,14 @@ async function outageOn(
 ): Promise<UnavailableMaster | undefined> {
   const unreached = await outageOf(askNode(world, name))
   if (unreached) return { name, why: unreached, isReached: false, serves: false }
-  const [zookeeper, mesos] = await Promise.all([
-    outageOf(serverState(world, name)),
+  const state = serverState(world, name)
+  const [zookeeper, mesos, isCutOff] = await Promise.all([
+    outageOf(state),
     needs === 'both' ? outageOf(healthOf(world, name)) : undefined,
+    state.then(() => false, isConnectionFailure),
   ])
   const why = [zookeeper, mesos].filter(each => each !== undefined).join('; ')
-  return why === '' ? undefined : { name, why, isReached: true, serves: zookeeper === undefined }
+  return why === '' ? undefined : { name, why, isReached: !isCutOff, serves: zookeeper === undefined }
 }
 
 async function outageOf(asked: Promise<unknown>): Promise<string | undefined> {

@@ -1,8 +1,10 @@
 // Asks one master's ZooKeeper server for its state.
+
 import type { Duplex } from 'node:stream'
 import { because } from '../base/errors.ts'
 import { waitingFor } from '../output/waiting.ts'
 import type { NodeName } from '../plan/types.ts'
+import { blamingCarrier } from '../ssh/carriers.ts'
 import { NodeError, PortClosed } from '../ssh/errors.ts'
 import { zookeeperOn } from '../world/kind.ts'
 import { masterNames, notRunning, type World } from '../world/world.ts'
@@ -37,16 +39,18 @@ async function asked<T>(
 ): Promise<T> {
   const host = await world.hosts.host(node)
   const { port, loopback = false } = zookeeperOn(world, node)
+  const line = await host.connect(port, { within, loopback }).catch((error: unknown) => {
+    throw error instanceof PortClosed ? notRunning('ZooKeeper', node, port) : error
+  })
   try {
-    return await waitingFor('ZooKeeper on', node, ask(await host.connect(port, { within, loopback }), within))
+    return await waitingFor('ZooKeeper on', node, blamingCarrier(line, ask(line, within)))
   } catch (error) {
-    throw named(node, port, error)
+    throw named(node, error)
   }
 }
 
 /** Adds the node's name, which the ZooKeeper client does not know. */
-function named(node: NodeName, port: number, error: unknown): NodeError {
-  if (error instanceof PortClosed) return notRunning('ZooKeeper', node, port)
+function named(node: NodeName, error: unknown): NodeError {
   if (error instanceof NodeError) return error
   if (error instanceof WordRefused)
     return new NodeError(node, {

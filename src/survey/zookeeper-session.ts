@@ -1,4 +1,5 @@
 // Connects to ZooKeeper through the masters' SSH connections.
+import { setTimeout as pause } from 'node:timers/promises'
 import { readSecret } from '../config/secret-source.ts'
 import { seconds } from '../config/time-limits.ts'
 import type { NodeName } from '../plan/types.ts'
@@ -6,6 +7,8 @@ import { zookeeperOn } from '../world/kind.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { bootClock } from '../zookeeper/session/clock.ts'
 import type { SessionOptions } from '../zookeeper/session/connection.ts'
+import { NoServer } from '../zookeeper/session/errors.ts'
+import { isConnectionFailure } from './outage.ts'
 
 /** @throws NodeError if none of them can be reached */
 export async function reachOne(world: World, masters: readonly NodeName[]): Promise<void> {
@@ -38,3 +41,41 @@ export const sessionOptions = async (world: World): Promise<SessionOptions> => (
   ...(await connectionOptions(world, masterNames(world))),
   clock: bootClock,
 })
+
+const portTimeoutMs = 5000
+
+/**
+ * Opens a session. Callers take `NoServer` for a ZooKeeper that is down, and do without its lock.
+ * @throws the way's error instead, if that fails to a master that runs, and those that can't be asked may be a quorum
+ */
+export async function openUnlessCutOff<T>(world: World, open: (options: SessionOptions) => Promise<T>): Promise<T> {
+  const options = await sessionOptions(world)
+  try {
+    return await open(options)
+  } catch (error) {
+    if (!(error instanceof NoServer)) throw error
+    const ways = await Promise.all(masterNames(world).map(name => wayToPort(world, name)))
+    const unasked = ways.filter(way => way !== 'works')
+    const broken = unasked.find(way => way !== 'no-login')
+    if (broken && unasked.length > ways.length / 2) throw broken.error
+    if (unasked.length === ways.length) await reachOne(world, masterNames(world))
+    throw error
+  }
+}
+
+async function wayToPort(world: World, name: NodeName): Promise<'works' | 'no-login' | { readonly error: unknown }> {
+  // The session has just tried every master: who is not logged in by now is not waited for again.
+  const host = await Promise.race([
+    world.hosts.host(name).catch(() => undefined),
+    pause(1000, undefined, { ref: false }),
+  ])
+  if (!host) return 'no-login'
+  const { port, loopback = false } = zookeeperOn(world, name)
+  try {
+    const line = await host.connect(port, { within: portTimeoutMs, loopback })
+    line.on('error', () => {}).destroy()
+    return 'works'
+  } catch (error) {
+    return isConnectionFailure(error) ? { error } : 'works'
+  }
+}

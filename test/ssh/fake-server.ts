@@ -1,7 +1,9 @@
 // An SSH server in this process (ssh2's Server, not OpenSSH) whose faults have names: it drops, freezes, keeps silent.
 // Commands run for real in /bin/sh with the PATH given, so that a simulated sudo can stand in front.
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
 import ssh2, { type Connection } from 'ssh2'
 import type { KeyPair } from './keys.ts'
 
@@ -24,6 +26,8 @@ export interface FakeServerOptions {
   readonly env?: Readonly<Record<string, string>>
   /** Answers no session request at all. */
   readonly silentSessions?: boolean
+  /** Answers requests for TCP connections. Without it, they are prohibited. */
+  readonly forward?: (accept: () => Duplex, reject: () => void) => void
 }
 
 export async function fakeServer(options: FakeServerOptions): Promise<FakeServer> {
@@ -47,6 +51,7 @@ export async function fakeServer(options: FakeServerOptions): Promise<FakeServer
     connection.on('ready', () => {
       logins += 1
     })
+    if (options.forward) connection.on('tcpip', options.forward)
     connection.on('session', accept => {
       if (options.silentSessions) return
       accept().on('exec', (acceptExec, _reject, { command }) => {

@@ -3,7 +3,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Secret } from '../../src/base/secret.ts'
-import type { Keepalive } from '../../src/ssh/dial.ts'
+import type { Keepalive } from '../../src/ssh/heartbeat.ts'
 import type { Host, Hosts } from '../../src/ssh/host.ts'
 import { openHosts } from '../../src/ssh/hosts.ts'
 import { knownHostsName } from '../../src/ssh/known-hosts.ts'

@@ -9,7 +9,8 @@ async function failureOf(answer: string): Promise<unknown> {
   const [ours, theirs] = duplexPair()
   theirs.once('data', () => theirs.end(answer))
   const asked = { port: 8080, path: '/v2/apps', within: 5000 }
-  return exchange({ node: 'm2', address: '10.0.0.12' }, asked, ours, 5000).catch((error: unknown) => error)
+  const line = { troubleSince: async () => undefined, onDrop: () => () => {} }
+  return exchange({ node: 'm2', address: '10.0.0.12' }, asked, ours, line).catch((error: unknown) => error)
 }
 
 test.each([

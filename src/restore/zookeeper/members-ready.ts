@@ -1,4 +1,5 @@
 // Makes sure that every member of an ensemble can be stopped and started again.
+
 import { because } from '../../base/errors.ts'
 import type { Ask } from '../../checks/checker.ts'
 import { whyNotStoppable } from '../../ensemble/server.ts'
@@ -7,6 +8,7 @@ import { upkeepOf } from '../../ensemble/upkeep.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { PortClosed } from '../../ssh/errors.ts'
 import { memberHost } from '../../survey/ensemble.ts'
+import { isConnectionFailure } from '../../survey/outage.ts'
 import { serverState } from '../../survey/zookeeper-server.ts'
 import type { Does } from '../../world/does.ts'
 import { memberNamed, zookeeperOn } from '../../world/kind.ts'
@@ -41,7 +43,10 @@ async function obstacleOn(world: World, node: NodeName, room: number): Promise<s
   if (process) return whyNotStoppable(member, process)
   const isClosed = await serverState(world, node).then(
     () => false,
-    error => error instanceof PortClosed,
+    (error: unknown) => {
+      if (isConnectionFailure(error)) throw error
+      return error instanceof PortClosed
+    },
   )
   if (!isClosed) return `port ${clientPort} is in use, but not by a ZooKeeper of the user ${runAs}`
   if (unit !== undefined) return (await passes('systemctl cat "$1"', unit)) ? undefined : `it has no ${unit}`

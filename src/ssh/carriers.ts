@@ -1,0 +1,25 @@
+// Remembers which SSH connection carries a TCP connection of a node.
+import type { Duplex } from 'node:stream'
+import type { SshConnection } from './connection.ts'
+
+const carriers = new WeakMap<Duplex, SshConnection>()
+
+export function carriedBy(line: SshConnection, connection: Duplex): Duplex {
+  carriers.set(connection, line)
+  return connection
+}
+
+export const carrierOf = (connection: Duplex): SshConnection | undefined => carriers.get(connection)
+
+/**
+ * Awaits a conversation with a service. To its client, a lost or stalled SSH connection looks like a service that hangs up or
+ * keeps silent. @throws SshConnectionLost or Unreachable in that case, otherwise what `conversation` throws
+ */
+export async function blamingCarrier<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
+  const began = performance.now()
+  try {
+    return await conversation
+  } catch (error) {
+    throw (await carrierOf(connection)?.troubleSince(began)) ?? error
+  }
+}
