@@ -15,6 +15,9 @@ import { fakeWorld } from '../../fake-world.ts'
 import { notInstalled, unless } from '../../needs.ts'
 import { scratch } from '../../scratch.ts'
 
+/** timeout(1) takes SIGALRM for the end of its time, but only once it waits for its child. */
+const ringAlarm = `until grep -q '^State:.S' /proc/$LIMITER/status; do :; done; kill -ALRM $LIMITER`
+
 /** Masters whose files are in a folder each. There, the time is up as soon as a program begins to wait. */
 function masters(faults: Readonly<Record<string, string>>, onExport = () => {}) {
   const top = scratch()
@@ -36,8 +39,8 @@ function masters(faults: Readonly<Record<string, string>>, onExport = () => {}) 
     for (const file of ['systemctl', 'systemd-run'])
       program(name, file, `#!/bin/sh\necho ${file} "$1" >>${top}/${name}/systemd\n`)
     program(name, 'dcos-shell', '#!/bin/sh\nexport LIMITER=$PPID\nexec "$@"\n')
-    // timeout(1) takes SIGALRM for the end of its time. This child does not end by SIGTERM.
-    program(name, 'sleep', `#!/bin/sh\ntrap '' TERM\necho $$ >>${top}/pids\nkill -ALRM $LIMITER\nexec /bin/sleep 600\n`)
+    // This child does not end by SIGTERM.
+    program(name, 'sleep', `#!/bin/sh\ntrap '' TERM\necho $$ >>${top}/pids\n${ringAlarm}\nexec /bin/sleep 600\n`)
     if (faults[name]) writeFileSync(join(top, name, faults[name]), '')
   }
 
