@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { reservedFor } from '../frameworks/reserved.ts'
+import { hangLimitMs } from '../hang-limit.ts'
 import { unless } from '../needs.ts'
 import { until as untilSeen } from './deadline.ts'
 import { differentFields, notSimulated, notSimulatedOfAgents } from './services/deliberate-differences.ts'
@@ -31,7 +32,7 @@ type Seen = {
 async function ask(host: string, port: number, path: string, sent?: string): Promise<Seen> {
   const response = await fetch(`http://${host}:${port}${path}`, {
     redirect: 'manual',
-    signal: AbortSignal.timeout(5_000),
+    signal: AbortSignal.timeout(hangLimitMs),
     headers: { 'Content-Type': 'application/json' },
     ...(sent === undefined ? {} : { method: 'POST', body: sent }),
   })
