@@ -1,11 +1,14 @@
 // Asks a person on the terminal: on stderr, since stdout is the answer.
+
 import { createInterface } from 'node:readline/promises'
+import { holdDebugLines } from '../output/debug-log.ts'
 import { escapeControls } from '../output/terminal.ts'
 import { hideWaiting } from '../output/waiting.ts'
 
 /** The answer, trimmed; undefined after Ctrl-C or Ctrl-D. */
 export async function askPerson(question: string): Promise<string | undefined> {
   const showWaiting = hideWaiting()
+  const debugLines = holdDebugLines()
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
     return (await terminal.question(escapeControls(question))).trim()
@@ -14,6 +17,7 @@ export async function askPerson(question: string): Promise<string | undefined> {
     throw error
   } finally {
     terminal.close()
+    debugLines.release()
     showWaiting()
   }
 }

@@ -2,6 +2,7 @@
 
 import { Command, Flags } from '@oclif/core'
 import { type Code, type DcosctlError, exitCodes } from '../base/errors.ts'
+import { showDebugLog } from '../output/debug-log.ts'
 import { toStderr, toStdout } from '../output/terminal.ts'
 import { hasColours } from './colours.ts'
 import { type Display, errorJson, errorText, exitCodeOf } from './failure.ts'
@@ -20,6 +21,12 @@ export const exitList = (codes: Partial<Record<Code, string>>): string =>
     ...Object.entries(codes).map(([code, means]) => `${String(exitCodes[code as Code].exit).padEnd(3)}  ${means}`),
   ].join('\n')
 
+/** Words after `--` belong to another program. */
+function isVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJS.ProcessEnv): boolean {
+  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
+  return own.includes('--verbose') || !['', '0', 'false'].includes(debug)
+}
+
 export abstract class BaseCommand extends Command {
   static override enableJsonFlag = true
 
@@ -30,11 +37,13 @@ export abstract class BaseCommand extends Command {
       helpValue: 'FILE',
     }),
     json: Flags.boolean({ description: 'print the result as JSON', helpGroup: 'GLOBAL' }),
+    verbose: Flags.boolean({ description: 'log each login, script and request to stderr', helpGroup: 'GLOBAL' }),
   }
 
   protected override async init(): Promise<void> {
     await super.init()
     commandBegins(this.id)
+    if (isVerbose(this.argv, process.env)) showDebugLog()
     // Node's own words for a warning go to the terminal as they are.
     process.removeAllListeners('warning')
     process.on('warning', ({ name, message }) => toStderr(`${name}: ${message}\n`))

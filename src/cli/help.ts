@@ -5,6 +5,15 @@ import { sayKinds } from './kinds.ts'
 export default class HelpWithKinds extends Help {
   protected override formatCommand(command: Command.Loadable): string {
     const kinds = sayKinds(command.id.replaceAll(' ', ':'))
-    return `${super.formatCommand(command)}\n\n${kinds}`
+    return `${super.formatCommand(command).replace(/^ {2}\$ .*(?:\n {4}.*)*/m, usage => this.#fit(usage))}\n\n${kinds}`
+  }
+
+  /** oclif breaks the usage before it fills in the command's name, so a long name sticks out. */
+  #fit(usage: string): string {
+    const [first = '', ...rest] = usage.split('\n')
+    if (first.length <= this.opts.maxWidth) return usage
+    const end = first.lastIndexOf(' [', this.opts.maxWidth)
+    const others = [first.slice(end), ...rest].map(line => line.trim()).join(' ')
+    return `${first.slice(0, end)}\n${this.indent(this.wrap(others, 4), 4)}`
   }
 }

@@ -5,6 +5,7 @@ import { request as httpsRequest } from 'node:https'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Secret } from '../base/secret.ts'
 import { agentFor, basicLogin, NoWayOut, type Outbound, usualOutbound } from '../http/outbound.ts'
+import { logged } from '../output/debug-log.ts'
 
 export interface HttpNotification {
   readonly url: Secret
@@ -30,7 +31,14 @@ export async function sendHttp(
   const url = URL.parse(notification.url.reveal())
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
   for (const before of [...pauses, undefined]) {
-    const { trouble, again } = await statusOf(url, notification, within, outbound).then(verdictOn, error => ({
+    // Even the host's name may be secret.
+    const operation = {
+      kind: 'http',
+      node: '-',
+      purpose: `${notification.method} to a notification's address`,
+    } as const
+    const status = logged(operation, () => statusOf(url, notification, within, outbound), String)
+    const { trouble, again } = await status.then(verdictOn, error => ({
       trouble: sayFailure(error, within),
       again: true,
     }))

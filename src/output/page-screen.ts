@@ -1,4 +1,5 @@
 // Shows a page on the whole terminal, and writes only the lines that have changed: nothing flickers.
+import { holdDebugLines } from './debug-log.ts'
 import { escapeControls } from './terminal.ts'
 import { hideWaiting } from './waiting.ts'
 import { writeTo } from './write-to.ts'
@@ -20,6 +21,7 @@ export function pageScreen(stream: NodeJS.WriteStream): PageScreen {
   let shown: readonly string[] = []
   let size = ''
   const showWaiting = hideWaiting()
+  const debugLines = holdDebugLines()
   write(enter)
   process.once('exit', giveBack)
 
@@ -40,6 +42,7 @@ export function pageScreen(stream: NodeJS.WriteStream): PageScreen {
     close() {
       process.off('exit', giveBack)
       giveBack()
+      debugLines.release()
       showWaiting()
     },
   }

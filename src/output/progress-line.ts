@@ -1,4 +1,5 @@
 // Shows progress in one line, if there is a terminal.
+import { divertDebugLines } from './debug-log.ts'
 import { oneLine } from './one-line.ts'
 import { canRedraw } from './terminal.ts'
 import { hideWaiting } from './waiting.ts'
@@ -12,13 +13,18 @@ export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
   if (!canRedraw(stream)) return { show: () => undefined, close: () => undefined }
   const clear = '\r\u001b[K'
   let showWaiting: (() => void) | undefined
+  let endDiversion: (() => void) | undefined
+  let shown = ''
   return {
     show(text) {
       showWaiting ??= hideWaiting()
-      stream.write(clear + oneLine(text).slice(0, (stream.columns || 80) - 1))
+      endDiversion ??= divertDebugLines(line => stream.write(clear + line + shown))
+      shown = oneLine(text).slice(0, (stream.columns || 80) - 1)
+      stream.write(clear + shown)
     },
     close() {
       stream.write(clear)
+      endDiversion?.()
       showWaiting?.()
     },
   }

@@ -1,6 +1,7 @@
 // Draws rows on a terminal with listr2's default renderer.
 // The engine runs the parts, not listr2: gates can repeat, and lanes start in any order. So the
 // tasks never run; each frame sets their titles, states and subtasks from the rows.
+
 import {
   DefaultRenderer,
   type ListrDefaultRendererTask,
@@ -10,6 +11,7 @@ import {
   Spinner,
 } from 'listr2'
 import { wrap } from '../plan/wrap.ts'
+import { holdDebugLines } from './debug-log.ts'
 import { oneLine } from './one-line.ts'
 import type { ScreenContent } from './rows.ts'
 import { colouring, icons } from './screen-style.ts'
@@ -55,6 +57,7 @@ export class Screen extends DefaultRenderer {
   #columns: number
   readonly #isLast: boolean
   #isDrawn = false
+  #debugLines: ReturnType<typeof holdDebugLines> | undefined
 
   /**
    * `last`: drawn once and left on the terminal. Otherwise redrawn, cut to the width, and removed
@@ -85,22 +88,33 @@ export class Screen extends DefaultRenderer {
   override async render(): Promise<void> {
     await super.render()
     this.#isDrawn = true
+    this.#debugLines = holdDebugLines()
   }
 
   /** Can be called again. */
   override end(): void {
     if (this.#isDrawn) super.end()
     this.#isDrawn = false
+    this.#debugLines?.release()
   }
 
   override update(): void {
     try {
       if (this.#stream.columns !== this.#columns) this.#stream.write(emptyScreen)
       this.#columns = this.#stream.columns
+      this.#printAbove(this.#debugLines?.take() ?? '')
       super.update()
     } catch (error) {
       this.#options.failed(error)
     }
+  }
+
+  /** listr2 keeps its log-update private, which alone knows how many rows to erase. */
+  #printAbove(text: string): void {
+    if (text === '') return
+    const updater: { clear(): void } = Reflect.get(this, 'updater')
+    updater.clear()
+    this.#stream.write(text)
   }
 
   override create(options?: Parameters<DefaultRenderer['create']>[0]): string {

@@ -1,6 +1,8 @@
 // Executes a run that has its lock, and cleans up however it ends.
+
 import { basename, dirname } from 'node:path'
 import { because, DcosctlError } from '../base/errors.ts'
+import { dcosctlVersion } from '../base/version.ts'
 import type { ProgressKind } from '../cli/run-flags.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { RunOutcome } from '../engine/events.ts'
@@ -8,7 +10,9 @@ import { type JournalFile, readJournal } from '../engine/journal-file.ts'
 import type { Hold, Interruption, Ports } from '../engine/ports.ts'
 import { fold, type RunState } from '../engine/state.ts'
 import { systemClock } from '../engine/system-clock.ts'
+import { keepDebugLog } from '../files/debug-log-file.ts'
 import type { AcquiredLock } from '../lock/acquire.ts'
+import { logged } from '../output/debug-log.ts'
 import type { Renderer } from '../output/renderer.ts'
 import { hideWaiting } from '../output/waiting.ts'
 import type { Action } from '../plan/actions.ts'
@@ -45,11 +49,17 @@ export async function drive(
   work: (ports: Ports<Action, Check, World>) => Promise<RunOutcome>,
 ): Promise<RunResult> {
   const showWaiting = hideWaiting()
+  const closeDebugLog = keepDebugLog(dirname(journal.path))
   let renderer: Renderer | undefined
   const shown = async (): Promise<RunOutcome> => {
     renderer = await rendererFor(flags.progress, flags.quiet === true)
     renderer.past(journal.records.map(({ at, event }) => ({ ...event, at })))
-    return work(portsFor(world, journal, taken.hold, interruption, renderer))
+    const ports = portsFor(world, journal, taken.hold, interruption, renderer)
+    return logged(
+      { kind: 'run', node: '-', purpose: `dcosctl ${dcosctlVersion}` },
+      () => work(ports),
+      ({ run }) => run,
+    )
   }
   try {
     const outcome = await shown().catch(async error => {
@@ -67,6 +77,7 @@ export async function drive(
     interruption.off()
     // Close all of them, even if one fails.
     const given = await Promise.allSettled([renderer?.close(), session?.close(), journal.close()])
+    closeDebugLog()
     showWaiting()
     for (const { reason } of given.filter(one => one.status === 'rejected')) process.emitWarning(because(reason))
   }

@@ -61,7 +61,7 @@ export async function readPlanFile(path: string, command = 'upgrade'): Promise<D
 }
 
 /** Flags that are allowed with a plan file. All others are already part of the plan. */
-const besidePlanFile: ReadonlySet<string> = new Set(['config', 'json', 'plan', 'out', 'confirm', 'progress'])
+const besidePlanFile: ReadonlySet<string> = new Set(['config', 'json', 'verbose', 'plan', 'out', 'confirm', 'progress'])
 
 /**
  * Needs no cluster. `given`: the names of the flags that were typed.

@@ -4,11 +4,12 @@ import { basename, dirname } from 'node:path/posix'
 import type { Duplex, Readable } from 'node:stream'
 import type { Secret } from '../base/secret.ts'
 import type { ServiceAnswer } from '../http/service.ts'
+import { formatForLog, logged, logOperation } from '../output/debug-log.ts'
 import { waitingFor } from '../output/waiting.ts'
 import { carriedBy, carrierOf } from './carriers.ts'
 import type { SshConnection } from './connection.ts'
 import { startDeadline } from './deadline.ts'
-import { ForwardingRefused, TooMuchOutput } from './errors.ts'
+import { ForwardingRefused, formatExit, TooMuchOutput } from './errors.ts'
 import type { Host, HttpRequest, RunAs, RunOptions, ScriptResult, StreamOptions } from './host.ts'
 import { exchange } from './http-exchange.ts'
 import { outputOf } from './output-of.ts'
@@ -60,7 +61,12 @@ export class ConnectedHost implements Host {
   }
 
   async run(script: string, options: RunOptions): Promise<ScriptResult> {
-    return waitingFor('a command on', this.name, this.#collect(script, options))
+    const operation = { kind: 'script', node: this.name, purpose: options.purpose ?? 'a script' } as const
+    return waitingFor(
+      'a command on',
+      this.name,
+      logged(operation, () => this.#collect(script, options), formatExit),
+    )
   }
 
   async stream(script: string, options: StreamOptions): Promise<Readable> {
@@ -75,7 +81,14 @@ export class ConnectedHost implements Host {
       strict: true,
       idleWithin,
     }
-    const { stdout, cut } = await runOver(this.#line, talk, { within: idleWithin, signal })
+    const startedAt = performance.now()
+    const log = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
+    const running = runOver(this.#line, talk, { within: idleWithin, signal })
+    running
+      .then(({ ended }) => ended)
+      .then(formatExit, formatForLog)
+      .then(log)
+    const { stdout, cut } = await running
     const stop = () => cut(this.#line.calledOff('a stream'))
     signal?.addEventListener('abort', stop, { once: true })
     if (signal?.aborted) stop()
@@ -99,7 +112,17 @@ export class ConnectedHost implements Host {
     return this.#relays.connect(this.name, address, port, { within })
   }
 
-  async http(request: HttpRequest): Promise<ServiceAnswer> {
+  http(request: HttpRequest): Promise<ServiceAnswer> {
+    const { method = 'GET', port, path } = request
+    const purpose = `${method} :${port}${path.replace(/[?#].*/s, '')}`
+    return logged(
+      { kind: 'http', node: this.name, purpose },
+      () => this.#exchange(request),
+      ({ status }) => String(status),
+    )
+  }
+
+  async #exchange(request: HttpRequest): Promise<ServiceAnswer> {
     const connection = await this.connect(request.port, request)
     return exchange(
       { node: this.name, address: this.address },

@@ -16,14 +16,21 @@ export class NodeError extends DcosctlError {
   }
 }
 
+/** Its message is ours alone and quotes no output, so the debug log may have it. */
+class LoggableError extends NodeError {
+  get logText(): string {
+    return this.message
+  }
+}
+
 /** The way to the node or to its port failed: TCP, a tunnel, the handshake. It says nothing about a service. */
-export class Unreachable extends NodeError {}
+export class Unreachable extends LoggableError {}
 
 /** The connection was lost. What was running may or may not have finished. */
-export class SshConnectionLost extends NodeError {}
+export class SshConnectionLost extends LoggableError {}
 
 /** Our own time limit passed. The script may still be running. */
-export class TimeLimitPassed extends NodeError {}
+export class TimeLimitPassed extends LoggableError {}
 
 /** For waits before a service was asked, which must not read as its silence. */
 export const timeoutAsUnreachable = (error: unknown): unknown =>
@@ -68,16 +75,16 @@ export const showHostKeys = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
 /** It has the node's key and address, but no role or no cluster id. */
 export class EmptyMachine extends NodeError {}
 
-export class LoginRefused extends NodeError {}
+export class LoginRefused extends LoggableError {}
 
 /** sudo requires a password, refuses ours, or does not know the user. */
-export class SudoRefused extends NodeError {}
+export class SudoRefused extends LoggableError {}
 
 /** sshd forbids TCP forwarding, and the node has no bash to do it. */
 export class ForwardingRefused extends NodeError {}
 
 /** The node itself refused a connection to the port. */
-export class PortClosed extends NodeError {}
+export class PortClosed extends LoggableError {}
 
 export const nothingListens = (node: string, address: string, port: number): PortClosed =>
   new PortClosed(node, { what: `nothing listens on ${address}:${port} of ${node}` })
@@ -143,3 +150,7 @@ function formatFailedProgram(stderr: string, program: FailedProgram | undefined)
   if (!program || endOfOutput(stderr).includes(`${program.name}: `)) return ''
   return ` (last failed program: ${program.name}, exit ${program.exit})`
 }
+
+/** For the debug log: without any output. */
+export const formatExit = ({ exit, failedProgram }: Pick<ScriptResult, 'exit' | 'failedProgram'>): string =>
+  `exit ${exit}${formatFailedProgram('', failedProgram)}`

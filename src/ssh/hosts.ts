@@ -1,5 +1,7 @@
 // Shares one SSH connection per node, and closes idle ones.
+
 import type { Secret } from '../base/secret.ts'
+import { logged } from '../output/debug-log.ts'
 import { ConnectedHost } from './connected-host.ts'
 import type { SshConnection } from './connection.ts'
 import { dial, type SshTarget } from './dial.ts'
@@ -101,7 +103,7 @@ class SharedHosts implements Hosts {
     const [last, ...jumps] = way.toReversed()
     if (!last) throw new Error('a way to a node has at least the node itself')
     const [jump] = jumps
-    if (!jump) return this.#watched(await dial(last, this.#options.pulse))
+    if (!jump) return this.#dial(last, undefined)
     const via = jumps.toReversed()
     const key = via.map(({ user, host, port }) => `${user}@${host}:${port}`).join(',')
     const through = await this.#shared(
@@ -110,7 +112,15 @@ class SharedHosts implements Hosts {
       () => this.#dialAlong(via),
       line => line,
     )
-    return this.#watched(await dial(last, this.#options.pulse, through))
+    return this.#dial(last, through)
+  }
+
+  async #dial(target: SshTarget, jump: SshConnection | undefined): Promise<SshConnection> {
+    const { name, user, host, port } = target
+    const purpose = `${user}@${host}:${port}${jump ? ` via ${jump.node}` : ''}`
+    return this.#watched(
+      await logged({ kind: 'login', node: name, purpose }, () => dial(target, this.#options.pulse, jump)),
+    )
   }
 
   /** A jump host is not idle while it carries a connection to a node. */

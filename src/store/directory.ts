@@ -1,4 +1,5 @@
 // A store in a directory: a local disk or a mounted share.
+
 import { randomBytes } from 'node:crypto'
 import { constants } from 'node:fs'
 import { type FileHandle, link, lstat, mkdir, open, rename, rm, rmdir, stat, unlink } from 'node:fs/promises'
@@ -7,6 +8,7 @@ import { hasCode } from '../base/errors.ts'
 import { syncFolder, syncOpenFolder } from '../files/whole-file.ts'
 import { collected, measured, once } from './bytes.ts'
 import { directoryError } from './directory-errors.ts'
+import { withDebugLog } from './directory-log.ts'
 import { walk } from './directory-walk.ts'
 import { type Mounts, missingMount, mountsOfThisHost } from './mounts.ts'
 import { type ByteRange, checkKey, type Store, type Stored, StoreError, unfinishedMark } from './store.ts'
@@ -110,7 +112,7 @@ export function directoryStore(root: string, mounts: () => Promise<Mounts> = mou
       }
     },
   }
-  return store
+  return withDebugLog(store)
 }
 
 // Without O_NONBLOCK, opening a named pipe would wait until somebody writes to it.

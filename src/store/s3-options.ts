@@ -1,8 +1,10 @@
 // The options of an S3 store, and the client that they configure.
+
 import { createHash, getFips } from 'node:crypto'
 import type { S3Client, StorageClass } from '@aws-sdk/client-s3'
 import type { Secret } from '../base/secret.ts'
 import { agentFor, type Outbound } from '../http/outbound.ts'
+import { logRequests } from './s3-log.ts'
 import { retrying, type S3Patience, usualPatience } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'
 
@@ -74,6 +76,7 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
       throwOnRequestTimeout: true,
     },
   })
+  logRequests(client, options.bucket)
   if (usesMd5(options)) {
     client.middlewareStack.add(
       next => args => {

@@ -93,6 +93,10 @@ export class StoreError extends Failed {
     this.trouble = trouble
     this.remedy = more.remedy
   }
+
+  get logText(): string {
+    return this.trouble
+  }
 }
 
 export function isNotFound(error: unknown): error is StoreError {

@@ -1,4 +1,5 @@
 // Collects what somebody needs to help, each file by itself: a dead node hides no other. Only reads.
+
 import { readFile } from 'node:fs/promises'
 import { release, type } from 'node:os'
 import { because, Failed } from '../base/errors.ts'
@@ -8,6 +9,7 @@ import { clusterStatus } from '../dcos/exhibitor.ts'
 import { unitPrefix, units } from '../dcos/units.ts'
 import { journalPath } from '../engine/journal-file.ts'
 import { listRuns, runsFolder } from '../engine/runs.ts'
+import { readDebugLog } from '../files/debug-log-file.ts'
 import { runHealthChecks, selectChecks } from '../health/check.ts'
 import { checkTable } from '../health/report.ts'
 import { statusOfCluster } from '../health/status.ts'
@@ -92,11 +94,15 @@ async function versions(world: World): Promise<string> {
   return `${[...here, ...(await Promise.all(masters))].join('\n')}\n`
 }
 
-/** The journal of the latest upgrade or restore, as it is: it may be damaged. */
+/** The journal of the latest upgrade or restore, as it is: it may be damaged. Its debug log, and that of the latest run. */
 async function ofRun({ file }: World): Promise<readonly Source[]> {
   const runs = await listRuns(runsFolder(process.env, file.cluster.name))
   const latest = runs.findLast(run => 'unreadable' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
-  return latest ? [{ name: `${latest.run}.jsonl`, read: () => readFile(journalPath(latest.folder), 'utf8') }] : []
+  const journal = latest && { name: `${latest.run}.jsonl`, read: () => readFile(journalPath(latest.folder), 'utf8') }
+  const logs = runs
+    .filter(run => run === latest || run === runs.at(-1))
+    .map(({ run, folder }) => ({ name: `${run}.log`, read: () => readDebugLog(folder) }))
+  return journal ? [journal, ...logs] : logs
 }
 
 /** Bytes of one log: its end. */

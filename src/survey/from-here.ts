@@ -1,5 +1,7 @@
 // Whether a port of a master answers this machine without SSH and without a login, as it would answer anybody in its network.
+
 import { request } from 'node:http'
+import { logged } from '../output/debug-log.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { World } from '../world/world.ts'
 
@@ -20,5 +22,10 @@ export async function answersAnybody(
   asked.on('timeout', () => resolve(false))
   asked.on('error', () => resolve(false))
   asked.end()
-  return promise.finally(() => asked.destroy())
+  const operation = { kind: 'http', node: master, purpose: `GET :${port}${path} without SSH` } as const
+  return logged(
+    operation,
+    () => promise,
+    isOpen => (isOpen ? 'open' : 'closed'),
+  ).finally(() => asked.destroy())
 }

@@ -2,6 +2,7 @@
 
 import type { Duplex } from 'node:stream'
 import { because } from '../base/errors.ts'
+import { logged } from '../output/debug-log.ts'
 import { waitingFor } from '../output/waiting.ts'
 import type { NodeName } from '../plan/types.ts'
 import { blamingCarrier } from '../ssh/carriers.ts'
@@ -26,11 +27,15 @@ export class WaitsForQuorum extends ZooKeeperDown {}
 
 /** @throws ZooKeeperDown, and errors of the connection to the node */
 export const serverState = (world: Pick<World, 'hosts' | 'file'>, node: NodeName): Promise<ServerState> =>
-  asked(world, node, askSrvr)
+  logged(
+    { kind: 'zk', node, purpose: 'srvr' },
+    () => asked(world, node, askSrvr),
+    ({ mode }) => mode,
+  )
 
 /** @throws as `serverState` */
 export const serverCounters = (world: Pick<World, 'hosts' | 'file'>, node: NodeName): Promise<Counters> =>
-  asked(world, node, askMntr)
+  logged({ kind: 'zk', node, purpose: 'mntr' }, () => asked(world, node, askMntr))
 
 async function asked<T>(
   world: Pick<World, 'hosts' | 'file'>,

@@ -1,15 +1,17 @@
 // A ZooKeeper client that sends hundreds of requests at once.
 // A lost connection is final: start again with a new client. The lock uses `session/` instead,
 // where safety matters more than speed.
+
 import type { Duplex } from 'node:stream'
 import { because, Failed } from '../../base/errors.ts'
 import type { Secret } from '../../base/secret.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import type { ByteString } from '../../formats/zookeeper/jute.ts'
 import { JuteReader } from '../../formats/zookeeper/jute.ts'
+import { logOperation } from '../../output/debug-log.ts'
 import { AuthFailed, ConnectionLost, code, errorOf, NoServer } from '../session/errors.ts'
 import { Frames, isHandshakeAnswer, NotZooKeeper } from '../session/frames.ts'
-import { dialServer, type Server } from '../session/search.ts'
+import { dialServer, formatLoss, logFailedAttempt, type Server } from '../session/search.ts'
 import { FrameWriter } from './frame-writer.ts'
 import { op, xidOf } from './protocol.ts'
 import { Window } from './window.ts'
@@ -43,6 +45,7 @@ const sendAt = 64 * 1024
 export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchClientOptions): Promise<BatchClient> {
   const failures: string[] = []
   for (const server of servers) {
+    const startedAt = performance.now()
     let pipe: BatchClient | undefined
     try {
       pipe = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
@@ -51,6 +54,7 @@ export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchC
       return pipe
     } catch (thrown) {
       pipe?.drop(because(thrown))
+      logFailedAttempt(server, 'opening a batch', startedAt, thrown)
       if (thrown instanceof AuthFailed) throw thrown
       failures.push(`${server.name}: ${because(thrown)}`)
     }
@@ -78,6 +82,8 @@ export class BatchClient {
   #heardAt = performance.now()
   #sentAt = performance.now()
   #willSend = false
+  readonly #openedAt = performance.now()
+  #isClosing = false
   /** The last transaction that the server had applied when it answered last. */
   zxid = 0n
   /** Why it ended; undefined while it is open. */
@@ -160,6 +166,7 @@ export class BatchClient {
   }
 
   async close(): Promise<void> {
+    this.#isClosing = true
     if (this.why === undefined) {
       const late = () => new Failed('no answer to the end of the session')
       const closed = this.call(op.closeSession, 'close', () => {})
@@ -173,6 +180,9 @@ export class BatchClient {
   drop(why: string): void {
     if (this.why !== undefined) return
     this.why = why
+    const result = this.#isClosing ? 'closed' : formatLoss(why)
+    if (this.#granted)
+      logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, result)
     clearInterval(this.#ticker)
     this.#line.destroy()
     this.#opening.reject(new ConnectionLost(`the connection was lost (${why})`, false))

@@ -1,13 +1,15 @@
 // Keeps a ZooKeeper session connected, and reports its state.
+
 import { because, Failed } from '../../base/errors.ts'
 import type { Secret } from '../../base/secret.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
+import { logOperation } from '../../output/debug-log.ts'
 import type { SessionClock } from './clock.ts'
 import { AuthFailed, ConnectionLost, code, errorOf, NoServer, SessionExpired, type ZooKeeperError } from './errors.ts'
 import { afterAnswer, afterHandshake, aliveUntil, type Lease } from './lease.ts'
 import { type Credentials, LineClient } from './line-client.ts'
 import { ping, type Request } from './request.ts'
-import { Candidates, dialServer, type Server } from './search.ts'
+import { Candidates, dialServer, formatLoss, logFailedAttempt, type Server } from './search.ts'
 
 export type SessionState =
   | { readonly is: 'connected'; readonly to: string }
@@ -61,6 +63,8 @@ export class Connection {
   #chunksHeard = 0
   #sentAt: number
   #searching = false
+  #connectedAt = 0
+  #requests = 0
   /** Ends the current handshake. */
   #shaking:
     | { readonly server: Server; readonly sentAt: number; readonly over: (why: string | undefined) => void }
@@ -152,6 +156,7 @@ export class Connection {
       },
     }
     this.#asked.add(asked)
+    this.#requests += 1
     this.#sentAt = sentAt
     try {
       request.send(this.lines.client, {
@@ -189,6 +194,7 @@ export class Connection {
   end(state: SessionState & { is: 'expired' | 'closed' }, why: ZooKeeperError): void {
     if (this.#end) return
     this.#end = why
+    this.#logDisconnect(state.is)
     clearInterval(this.#ticker)
     this.lines.drop(why.message)
     this.#shaking?.over(why.message)
@@ -221,9 +227,18 @@ export class Connection {
     this.#searching = true
     while (!this.#end && this.#state.is !== 'connected') {
       const server = this.#candidates.first
-      const why = await this.#try(server).catch(because)
-      if (why === undefined) continue
-      this.#candidates.putLast(server, why)
+      const startedAt = performance.now()
+      const failure = await this.#try(server).then(
+        why => (why === undefined ? why : new Failed(why)),
+        (error: unknown) => error,
+      )
+      if (failure === undefined) {
+        logOperation({ kind: 'zk', node: server.name, purpose: 'opening a session' }, startedAt, 'ok')
+        continue
+      }
+      // Servers that are down are tried ten times a second.
+      if (this.#candidates.putLast(server, because(failure)))
+        logFailedAttempt(server, 'opening a session', startedAt, failure)
       if (this.#candidates.exhausted) await this.#until(() => false, breath)
     }
     this.#searching = false
@@ -260,6 +275,8 @@ export class Connection {
     this.#proof = afterHandshake(this.#proof, shaking.sentAt)
     this.#sentAt = this.clock.monotonic()
     this.#to = shaking.server
+    this.#connectedAt = performance.now()
+    this.#requests = 0
     this.#candidates.granted()
     this.#become({ is: 'connected', to: shaking.server.name })
     shaking.over(undefined)
@@ -269,9 +286,16 @@ export class Connection {
     for (const asked of [...this.#asked]) asked.fail({ code: code.connectionLoss })
     this.#shaking?.over(why)
     if (this.#end || this.#state.is !== 'connected') return
+    this.#logDisconnect(formatLoss(why))
     if (this.#to) this.#candidates.putLast(this.#to, why)
     this.#become({ is: 'suspended' })
     void this.#search()
+  }
+
+  #logDisconnect(result: string): void {
+    if (this.#state.is !== 'connected') return
+    const purpose = `session with ${this.#requests} requests`
+    logOperation({ kind: 'zk', node: this.#state.to, purpose }, this.#connectedAt, result)
   }
 
   /** Pings a quiet connection, and drops a dead one. */

@@ -3,6 +3,7 @@
 import type { Duplex } from 'node:stream'
 import { Failed } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
+import { formatForLog, logOperation } from '../../output/debug-log.ts'
 
 export interface Server {
   readonly name: string
@@ -27,11 +28,13 @@ export class Candidates {
     return first
   }
 
-  /** After it failed or fell silent. */
-  putLast(server: Server, why: string): void {
+  /** After it failed or fell silent. Returns whether that reason is news. */
+  putLast(server: Server, why: string): boolean {
+    const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== why
     this.#order = [...this.#order.filter(other => other !== server), server]
     this.#failures.set(server.name, why)
     this.#triedSinceGrant += 1
+    return isNews
   }
 
   granted(): void {
@@ -57,3 +60,14 @@ export async function dialServer(server: Server, milliseconds: number): Promise<
     line.destroy()
   })
 }
+
+/** A `Failed` is the client's own text about a connection or a handshake. */
+export const logFailedAttempt = ({ name }: Server, purpose: string, startedAt: number, error: unknown): void =>
+  logOperation(
+    { kind: 'zk', node: name, purpose },
+    startedAt,
+    error instanceof Failed ? `failed: ${error.message.split(':')[0]}` : formatForLog(error),
+  )
+
+/** Behind a colon, the reason may quote an answer. */
+export const formatLoss = (why: string): string => `lost: ${why.split(':')[0]}`

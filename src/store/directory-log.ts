@@ -1,0 +1,42 @@
+// Writes the requests to a directory to the debug log.
+import { basename } from 'node:path'
+import { formatForLog, type LoggedOperation, logged, logOperation } from '../output/debug-log.ts'
+import type { Store } from './store.ts'
+
+export function withDebugLog(store: Store): Store {
+  const request = (purpose: string): LoggedOperation => ({ kind: 'store', node: basename(store.where), purpose })
+
+  async function* listing<T>(purpose: string, items: AsyncIterable<T>): AsyncGenerator<T> {
+    const startedAt = performance.now()
+    let count = 0
+    let failure: string | undefined
+    try {
+      for await (const item of items) {
+        count += 1
+        yield item
+      }
+    } catch (error) {
+      failure = formatForLog(error)
+      throw error
+    } finally {
+      logOperation(request(purpose), startedAt, failure ?? `${count} found`)
+    }
+  }
+
+  return {
+    ...store,
+    put: (key, body) =>
+      logged(
+        request(`write ${key}`),
+        () => store.put(key, body),
+        ({ bytes }) => `${bytes} bytes`,
+      ),
+    get: (key, range) => logged(request(`open ${key}`), () => store.get(key, range)),
+    list: prefix => listing(`list ${prefix}`, store.list(prefix)),
+    delete: keys =>
+      logged(request(`delete ${keys.length === 1 ? keys[0] : `${keys.length} files`}`), () => store.delete(keys)),
+    createExclusive: (key, bytes) => logged(request(`create ${key}`), () => store.createExclusive(key, bytes), String),
+    unfinished: prefix => listing(`list unfinished ${prefix}`, store.unfinished(prefix)),
+    check: () => logged(request('test'), () => store.check()),
+  }
+}

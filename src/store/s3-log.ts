@@ -1,0 +1,29 @@
+// Writes each request to S3 to the debug log, retries included. Its URL and headers stay out.
+import type { S3Client } from '@aws-sdk/client-s3'
+import { formatForLog, logOperation } from '../output/debug-log.ts'
+
+interface Answered {
+  readonly $metadata?: { readonly httpStatusCode?: number }
+}
+
+export function logRequests(client: S3Client, bucket: string): void {
+  client.middlewareStack.add(
+    (next, { commandName = '' }) =>
+      async args => {
+        const { Key, Prefix } = args.input as { readonly Key?: string; readonly Prefix?: string }
+        const purpose = `${commandName.replace(/Command$/, '')} ${Key ?? Prefix ?? ''}`.trim()
+        const startedAt = performance.now()
+        const log = (result: string) => logOperation({ kind: 'store', node: bucket, purpose }, startedAt, result)
+        try {
+          const answer = await next(args)
+          log(String(answer.output.$metadata.httpStatusCode))
+          return answer
+        } catch (error) {
+          const status = (error as Answered | undefined)?.$metadata?.httpStatusCode
+          log(status === undefined ? formatForLog(error) : `${status}, ${formatForLog(error)}`)
+          throw error
+        }
+      },
+    { step: 'finalizeRequest', priority: 'low' },
+  )
+}
