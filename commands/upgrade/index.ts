@@ -68,9 +68,9 @@ ${runExits}`
       const options = { ...flags, scriptUrl: flags['script-url'] }
       if (flags.rehearse) {
         const plan = await planRehearsal(world, options)
-        const { rehearse } = await import('../../src/runs/rehearse.ts')
+        const { runRehearsal } = await import('../../src/runs/run-rehearsal.ts')
         if (flags.plan) return showOrRun(this, world, plan, flags)
-        const report = await rehearse(world, plan, flags)
+        const report = await runRehearsal(world, plan, flags)
         if (report.ending) this.answer(report.text)
         return this.report(report)
       }

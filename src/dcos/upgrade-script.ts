@@ -1,6 +1,7 @@
 // Fetches a node upgrade script and reads its versions (dcos/dcos dcos_installer/upgrade.py).
 import { createHash } from 'node:crypto'
 import { Failed } from '../base/errors.ts'
+import { withoutCredentials } from '../base/without-credentials.ts'
 
 export interface ScriptVersions {
   readonly from: string
@@ -62,9 +63,13 @@ export async function fetchScriptDigest(host: Runs, url: string): Promise<string
 
 async function fetchThrough(host: Runs, script: string, url: string): Promise<string> {
   const ran = await host.run(script, { purpose: 'downloading a script', as: 'login', args: [url], within: fetchWithin })
-  if (ran.exit !== 0) throw new Failed(`can't fetch ${url}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
+  if (ran.exit !== 0)
+    throw new Failed(`can't fetch ${withoutCredentials(url)}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
   return ran.stdout
 }
 
 /** DC/OS docs 1.10 to 2.2, in-place upgrade of agents: Docker must not load DC/OS' libltdl. */
 export const beforeAgentUpgrade = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
+
+/** Where pkgpanda unpacks packages, a folder for each id. */
+export const packagesFolder = '/opt/mesosphere/packages'

@@ -29,7 +29,7 @@ function rehearse({
   put('mesosphere/packages/java--1/file')
   put('bin/df', `#!/bin/sh\necho head; echo disk 1 1 ${freeKib} 1% /`)
   const script = { url: `file://${root}/serve/upgrade.sh`, sha256: pinned ?? sha256(text), from: '2.1.1', to: '2.2.1' }
-  put('step/script', rehearsalScript(script, join(root, 'mesosphere')))
+  put('step/script', rehearsalScript(script, join(root, 'mesosphere/packages')))
   put(`step/${reconnectedFile}`)
   const { status, stdout } = spawnSync(
     'sh',

@@ -1,4 +1,5 @@
 // The harmless step of a rehearsal: all that an upgrade needs on a node, without installing anything.
+import { packagesFolder } from '../../dcos/upgrade-script.ts'
 import type { UpgradeScript } from '../../plan/actions.ts'
 import { downloadedScript, downloadScript } from '../download-script.ts'
 
@@ -10,9 +11,9 @@ const unpackFactor = 5
 
 /**
  * It prints a line for each problem, and then fails. pkgpanda skips packages that it has, downloads
- * one at a time to /tmp, and unpacks it into /opt/mesosphere (dcos/dcos pkgpanda, requests_fetcher).
+ * one at a time to /tmp, and unpacks it from there (dcos/dcos pkgpanda, requests_fetcher).
  */
-export const rehearsalScript = (script: UpgradeScript, mesosphere = '/opt/mesosphere'): string => `set -uf
+export const rehearsalScript = (script: UpgradeScript, packages = packagesFolder): string => `set -uf
 folder=\${0%/*}
 tries=600
 until [ -e "$folder/${reconnectedFile}" ]; do
@@ -31,7 +32,7 @@ shownUrl=$(printf %s "$url" | sed 's,//[^/]*@,//,')
 count=0 total=0 largest=0 unknown=0 missing=0 firstMissing=''
 for id; do
   case $id in *[!A-Za-z0-9_.@+-]*) continue ;; *--*) ;; *) continue ;; esac
-  [ ! -d "${mesosphere}/packages/$id" ] || continue
+  [ ! -d "${packages}/$id" ] || continue
   count=$((count + 1))
   headers=$(curl -fsSIL --max-time 30 --url "$url/packages/\${id%%--*}/$id.tar.xz" 2>&1)
   case $? in
@@ -51,7 +52,7 @@ fits() {
   [ -n "$free" ] || { problem "can't tell how much is free in $1"; return; }
   [ $((free * 1024)) -ge "$2" ] || problem "the packages need about $(mib "$2") in $1, which has $(mib $((free * 1024))) free"
 }
-fits ${mesosphere}/packages $((total * ${unpackFactor}))
+fits ${packages} $((total * ${unpackFactor}))
 fits /tmp $largest
 [ $code = 0 ] || exit $code
 if [ $unknown = 0 ]; then echo "its $count new packages are served, and fit"

@@ -9,7 +9,7 @@ import { type RunEnding, reportRun } from './report.ts'
 import { startRun } from './start.ts'
 
 /** It asks for no confirmation: like a backup, it stops nothing. */
-export async function rehearse(
+export async function runRehearsal(
   world: World,
   plan: DcosPlan,
   flags: RunFlags,
