@@ -13,11 +13,11 @@ const leastGb = 5
 /** What would make the upgrade of this node fail. */
 export function obstaclesOn(
   host: NodeHost,
-  wants: { readonly ipv6: boolean; readonly room: boolean },
+  wants: { readonly version: string; readonly ipv6: boolean; readonly room: boolean },
 ): readonly string[] {
   const isFull = host.disks.some(({ folder, freeKib }) => folder === '/opt/mesosphere' && freeKib < leastGb * 2 ** 20)
   return notes(
-    ...missingRequirements(host),
+    ...missingRequirements(host, wants.version),
     wants.ipv6 && host.hasIpv6 === false && 'IPv6 is off in the kernel, but not in config.yaml (enable_ipv6)',
     wants.room && isFull && `less than ${leastGb} GB free in /opt/mesosphere`,
     host.dockerAnswers === false && 'Docker does not answer',

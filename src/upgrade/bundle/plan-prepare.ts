@@ -108,6 +108,7 @@ async function surveyBootstrap(world: World, genconf: string, installer: string)
 async function checkHosts(world: World, to: string, settings: Settings, accept: Accept) {
   const { agents, rest } = await someAgents(world)
   const wants = {
+    version: to,
     ipv6: compareNames(to, '1.11') >= 0 && settings.get('enable_ipv6') !== false,
     room: world.file.checks.limits[freeSpace.id] !== 0,
   }
