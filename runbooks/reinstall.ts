@@ -108,6 +108,16 @@ export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, old
     options,
     stage('preflight', `Check Mesos and ${node}`, [
       ...mesosCanSave(masters, patience.cluster),
+      ...(activeAs
+        ? [
+            gate(
+              'no-running-step',
+              'No step still runs on another node',
+              { ask: 'no-running-step', except: node },
+              patience.cluster,
+            ),
+          ]
+        : []),
       // It goes down with its tasks, so no other agent may be down.
       ...(activeAs && !drain ? [agentsRegistered('all-known', patience.cluster)] : []),
       ...(activeAs

@@ -85,7 +85,7 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
       stage('after', 'Compare with the cluster before the upgrade', [
         gate(
           'one-version',
-          `Every node runs ${script.to}`,
+          `Every node of the plan runs ${script.to}`,
           { ask: 'one-version', nodes: everyNode, version: script.to },
           patience.cluster,
         ),

@@ -232,6 +232,7 @@ const saysOfItself = (node: FakeNode): string =>
     `packages=${node.packages}`,
     ...(node.swap === undefined ? [] : [`swap=${node.swap}`]),
     `units=${node.units.join(' ')}`,
+    ...([...node.steps.begun.values()].some(({ state }) => state !== 'ended') ? ['step=open'] : []),
     '',
   ].join('\n')
 
@@ -546,6 +547,8 @@ function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): Servi
   const id = markAgentGone.parse(JSON.parse(body)).mark_agent_gone.agent_id.value
   const at = cluster.lost.findIndex(lost => lost.id === id)
   if (at >= 0) cluster.lost.splice(at, 1)
+  const listed = cluster.agents.findIndex(agent => agent.id === id)
+  if (listed >= 0) cluster.agents.splice(listed, 1)
   cluster.gone.push(id)
   return { status: 200, headers: {}, body: Buffer.alloc(0) }
 }

@@ -6,7 +6,7 @@ import { BaseCommand } from '../../src/cli/base-command.ts'
 export default class RunAbandon extends BaseCommand {
   static override summary = 'End a run for good and release the lock on the cluster.'
   static override description =
-    'First starts everything again that the run had stopped. Completed steps are not undone, and steps still running on nodes finish there.'
+    'First starts everything again that the run had stopped. Completed steps are not undone, and steps still running on nodes go on there: it names them, and their nodes count as down until they end.'
   static override examples = [
     "<%= config.bin %> run abandon --reason 'window closed, m3 stays on 2.1.1 until Sunday'",
     {
@@ -30,16 +30,16 @@ export default class RunAbandon extends BaseCommand {
     const { releaseLostRun } = await import('../../src/lock/acquire.ts')
     const { runToEnd } = await import('../../src/runs/run-to-end.ts')
     const { lostRun } = await import('../../src/runs/find-run.ts')
-    const { reportRun } = await import('../../src/runs/report.ts')
+    const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')
+    const { formatLostRun, reportRun } = await import('../../src/runs/report.ts')
     return withWorld(flags, async world => {
       if (!flags.lost)
         return this.report(reportRun(await abandonRun(world, await runToEnd(world, args.run), flags.reason)))
       const run = lostRun(args.run)
       await releaseLostRun(world, run)
-      this.answer(
-        `The lock of run ${run} is released. Check the cluster:  dcosctl check\nSee what the run has changed:  dcosctl backup diff latest`,
-      )
-      return { run, status: 'released' as const, reason: flags.reason }
+      const running = await findStepsOfLostRun(world)
+      this.answer(formatLostRun(run, running))
+      return { run, status: 'released' as const, reason: flags.reason, running }
     })
   }
 }

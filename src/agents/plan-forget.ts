@@ -4,14 +4,16 @@ import { resolve } from 'node:path'
 import { forgetAgent } from '../../runbooks/forget-agent.ts'
 import { type DcosctlError, refused } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
+import { isAddress } from '../cluster/node-name.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { marksGoneSince } from '../mesos/mark-gone.ts'
 import { isOlder, masterVersion } from '../mesos/master.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
+import { plainName } from '../plan/values.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { type AgentFate, agentFate } from '../survey/agent-fate.ts'
-import { leadingMesos } from '../survey/mesos-leader.ts'
+import { leadingMesos, nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
 import { sayUnreachable, type UnreachableAgent, unreachableAgents } from '../survey/unreachable-agents.ts'
 import { masterNames, type World } from '../world/world.ts'
 
@@ -26,7 +28,7 @@ const mayReturn = 'agent-may-return'
 /** @throws DcosctlError REFUSED */
 export async function planForget(world: World, id: string, flags: ForgetFlags): Promise<DcosPlan> {
   const lost = await unreachableAgents(world, flags.identity && resolve(flags.identity))
-  const agent = lost.find(one => one.id === id)
+  const agent = await findAgent(world, id, lost)
   const host = agent && 'node' in agent.host ? agent.host : null
   const fate = await agentFate(world, id, host)
   if (!agent || fate.is === 'alive' || fate.is === 'marked-gone') throw refusal(id, fate, lost)
@@ -42,7 +44,7 @@ export async function planForget(world: World, id: string, flags: ForgetFlags): 
     masters: masterNames(world),
     agent: { do: 'mark-agent-gone', id, host, mayReturn: accepted.length > 0 },
     notes: [
-      `${sayUnreachable(agent)}.`,
+      `${agent.says}.`,
       fate.is === 'unclear'
         ? `Nobody can tell whether it still runs tasks: ${fate.why}. If it comes back, Mesos kills them.`
         : 'Its host has another id now, so this one never comes back. Tasks that run there are not affected.',
@@ -51,6 +53,26 @@ export async function planForget(world: World, id: string, flags: ForgetFlags): 
     accepted,
     patience: patienceOf(world.file).cluster,
   })
+}
+
+type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & { readonly says: string }
+
+/** One that Mesos calls unreachable, or that is registered and has lost its connection. */
+async function findAgent(
+  world: World,
+  id: string,
+  lost: readonly UnreachableAgent[],
+): Promise<AgentToForget | undefined> {
+  const unreachable = lost.find(agent => agent.id === id)
+  if (unreachable) return { ...unreachable, says: sayUnreachable(unreachable) }
+  const listed = (await readAgents(world)).agents.find(agent => agent.id === id && agent.standing === 'not active')
+  if (!listed || !isAddress(listed.address)) return undefined
+  const node = nameOfAgent(world, listed)
+  return {
+    id,
+    host: { node, address: listed.address },
+    says: `${node} (${plainName(id)}) has lost its connection to Mesos`,
+  }
 }
 
 function refusal(id: string, fate: AgentFate, lost: readonly UnreachableAgent[]): DcosctlError {
@@ -67,11 +89,11 @@ function refusal(id: string, fate: AgentFate, lost: readonly UnreachableAgent[])
 }
 
 /** @throws DcosctlError REFUSED unless you accepted it */
-function acceptance(agent: UnreachableAgent, why: string, { accept, reason }: ForgetFlags): Acceptance {
+function acceptance(agent: AgentToForget, why: string, { accept, reason }: ForgetFlags): Acceptance {
   if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
   const unknown = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''
   throw refused(
-    `${sayUnreachable(agent)}. It may still run tasks: ${why}${unknown}. If it comes back after this, Mesos kills them.`,
+    `${agent.says}. It may still run tasks: ${why}${unknown}. If it comes back after this, Mesos kills them.`,
     ...(unknown ? ['if your backups are encrypted, let dcosctl look there:  --identity FILE'] : []),
     `if the machine is gone for good:  dcosctl agent forget ${quoteIfNeeded(agent.id)} --accept ${mayReturn} --reason '…'`,
   )

@@ -9,12 +9,20 @@ import { forgetAdvice, sayUnreachable, type UnreachableAgent, unreachableAgents 
 import type { World } from '../world/world.ts'
 import type { Ask } from './checker.ts'
 
-export const agentsRegistered: Ask<'agents-registered'> = async ({ wanted: asked }, world) => {
+export const agentsRegistered: Ask<'agents-registered'> = async (
+  { wanted: asked },
+  world,
+  _signal,
+  _again,
+  excused,
+) => {
+  const isExcused = (name: NodeName | undefined) =>
+    name !== undefined && (excused?.dropped.has(name) || excused?.held.has(name))
   const { agents, unreachable } = await readAgents(world)
   const unseen = unreachable > 0 ? await unreachableAgents(world) : []
   // Whoever drains an agent may switch it off: then Mesos gives up on it as well.
   const off = unseen.filter(({ deactivated }) => deactivated)
-  const lost = unseen.filter(({ deactivated }) => !deactivated)
+  const lost = unseen.filter(agent => !agent.deactivated && !isExcused(nodeOf(agent)))
   const named = [
     ...agents.map(agent => ({ name: nameOfAgent(world, agent), standing: agent.standing })),
     ...off.map(agent => ({ name: nodeOf(agent) ?? agent.id, standing: 'deactivated' as const })),
@@ -23,7 +31,7 @@ export const agentsRegistered: Ask<'agents-registered'> = async ({ wanted: asked
   const deactivated = new Set(named.filter(isDeactivated).map(({ name }) => name))
   const all: readonly NodeName[] =
     asked === 'all-known' ? [...new Set([...namedAgents(world.file), ...named.map(({ name }) => name)])] : asked
-  const names = all.filter(name => !deactivated.has(name))
+  const names = all.filter(name => !deactivated.has(name) && !isExcused(name))
   const missing = names.filter(name => !active.has(name))
   const wanted = `${names.length} active`
   const noHost = unreachable - unseen.length

@@ -8,7 +8,7 @@ import type { Ask } from './checker.ts'
 const goOnWithout =
   "go on without what was deleted, and restore it afterwards:  dcosctl run resume --override GATE --reason '…'"
 
-export const asBefore: Ask<'as-before'> = async ({ baseline }, world) => {
+export const asBefore: Ask<'as-before'> = async ({ baseline }, world, _signal, _again, excused) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
   const [{ agents }, { marathon, info }] = await Promise.all([readAgents(world), leadingMarathon(world)])
   const now = await apps(marathon)
@@ -17,7 +17,8 @@ export const asBefore: Ask<'as-before'> = async ({ baseline }, world) => {
   // One that somebody drained meanwhile is not lost.
   const known = agents.filter(({ standing }) => standing !== 'not active')
   const ids = new Map(known.map(agent => [nameOfAgent(world, agent), agent.id]))
-  for (const { node, id } of baseline.agents) {
+  const planned = baseline.agents.filter(({ node }) => !excused?.dropped.has(node))
+  for (const { node, id } of planned) {
     if (!ids.has(node)) worse.push(`agent ${node} is gone`)
     else if (ids.get(node) !== id) worse.push(`agent ${node} has a new id`)
   }
@@ -32,7 +33,7 @@ export const asBefore: Ask<'as-before'> = async ({ baseline }, world) => {
       worse.push(`app ${before.id} has ${app.tasksUnhealthy} unhealthy tasks`)
   }
   if (worse.length + deleted.length === 0)
-    return { well: true, saw: `agents: ${baseline.agents.length}, apps: ${baseline.apps.length}`, wanted }
+    return { well: true, saw: `agents: ${planned.length}, apps: ${baseline.apps.length}`, wanted }
   // No app comes back by waiting, and while the run holds the lock nobody can restore it.
   const remedy = worse.length === 0 ? goOnWithout : 'see the whole cluster:  dcosctl status'
   const saw = listSome([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')

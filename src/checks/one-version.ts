@@ -11,7 +11,10 @@ import type { World } from '../world/world.ts'
 import type { Ask } from './checker.ts'
 import { count, everyNode } from './every-node.ts'
 
-export const oneVersion: Ask<'one-version'> = async (check, world) => (await compareVersions(check, world)).verdict
+export const oneVersion: Ask<'one-version'> = async (check, world, _signal, _again, excused) => {
+  const nodes = check.nodes.filter(node => !excused?.dropped.has(node))
+  return (await compareVersions({ ...check, nodes }, world)).verdict
+}
 
 /** `versions`: how many there are; 0 if a node could not say its own. */
 export async function compareVersions(

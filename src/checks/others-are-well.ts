@@ -3,6 +3,7 @@
 import { majorityOf } from '../cluster/zookeeper-members.ts'
 import type { NodeName, Verdict } from '../plan/types.ts'
 import { restoreAllLogs } from '../survey/lost-logs.ts'
+import { objectToRunningSteps } from '../survey/running-steps.ts'
 import type { World } from '../world/world.ts'
 import { allServing } from './all-serving.ts'
 import type { Ask } from './checker.ts'
@@ -23,7 +24,12 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
       wanted: `${quorum} masters, for a quorum`,
     }
   }
-  const ofOthers = await troublesOf(node, others, world, signal)
+  const [ofOthers, steps] = await Promise.all([
+    troublesOf(node, others, world, signal),
+    objectToRunningSteps(world, others, 'fail'),
+  ])
+  // It may stop its master at any moment, or be why that is unhealthy.
+  if (steps && !steps.unknown) return steps
   const all = [node, ...others]
   const ofAll = again
     ? []
@@ -32,7 +38,7 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
         zookeeperQuorum({ ask: 'zookeeper-quorum', masters: all }, world, signal),
       ])
   const wrong = [...ofAll.filter(({ well }) => !well), ...ofOthers]
-  if (wrong.length === 0) return { well: true, saw: sayHealthy(others), wanted }
+  if (wrong.length === 0) return steps ?? { well: true, saw: sayHealthy(others), wanted }
   const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
   if (wrong.some(({ remedy }) => remedy === restoreAllLogs)) return { well: false, saw, wanted, remedy: restoreAllLogs }
   if (ofOthers.length > 0)

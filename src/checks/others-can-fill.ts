@@ -2,12 +2,18 @@
 
 import { troubleWithout } from '../cluster/zookeeper-members.ts'
 import { logsOf } from '../dcos/units.ts'
+import { objectToRunningSteps } from '../survey/running-steps.ts'
 import { zookeeperMembers } from '../survey/zookeeper-members.ts'
 import type { Ask } from './checker.ts'
 
 export const othersCanFill: Ask<'others-can-fill'> = async ({ node, others }, world) => {
   const wanted = `${others.join(' and ')} in sync`
-  const trouble = troubleWithout(node, await zookeeperMembers(world, [...others, node]))
+  const [members, steps] = await Promise.all([
+    zookeeperMembers(world, [...others, node]),
+    objectToRunningSteps(world, others, 'pass'),
+  ])
+  if (steps) return steps
+  const trouble = troubleWithout(node, members)
   if (trouble === undefined) return { well: true, saw: wanted, wanted }
   return { well: false, saw: trouble, wanted, remedy: `see why:  ${logsOf('zookeeper', ...others)}` }
 }

@@ -223,6 +223,8 @@ export const clusterFileSchema = z.strictObject({
       cluster: patience('2m', '5s', '0s'),
       master: patience('15m', '5s', '10s'),
       agent: patience('10m', '5s', '0s'),
+      /** How long a step on a node may print nothing before the run pauses. The step goes on. */
+      silence: duration('30m'),
     })
     .prefault({}),
   /** What `dcosctl disk --prune` keeps. */

@@ -9,7 +9,7 @@ export function seconds(duration: string): number {
   return parsed
 }
 
-export function patienceOf({ patience }: ClusterFile): { readonly [K in keyof ClusterFile['patience']]: TimeLimit } {
+export function patienceOf({ patience }: ClusterFile): Readonly<Record<'cluster' | 'master' | 'agent', TimeLimit>> {
   const numbers = ({ within, every, steady }: ClusterFile['patience']['cluster']): TimeLimit => ({
     within: seconds(within),
     every: seconds(every),

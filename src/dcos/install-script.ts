@@ -33,7 +33,8 @@ useResolvers() {
 }
 download() (ulimit -f 32768 && exec curl -fsSL --max-time 300 -o "$folder/dcos_install.sh" "$url")
 
-download || { [ $? -ne 6 ] || useResolvers; download; }
+download || { [ $? -ne 6 ] || useResolvers; download; } ||
+  refuse "can't download $(printf %s "$url" | sed 's,//[^/]*@,//,; s,?.*,,')"
 printf '%s  %s\\n' "$sha256" "$folder/dcos_install.sh" | sha256sum -c --status - ||
   refuse 'the script is not the one that the plan pinned'
 [ -z "$(foreign "$kept" /opt/mesosphere)" ] || refuse 'users other than root can write to /opt/mesosphere or beside it'

@@ -2,6 +2,7 @@
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
 import { addressesCommand } from '../base/addresses-command.ts'
+import { nodeBase } from '../base/node-base.ts'
 import { version } from '../plan/values.ts'
 import { fullDisksFunction } from './full-disks.ts'
 import { clusterIdFile, versionFile } from './master-files.ts'
@@ -35,6 +36,7 @@ for unit in ${units.mesosMaster} ${units.agent} ${units.publicAgent}; do
 done
 say units "$active"
 say starting "$starting"
+{ read -r unit place <${nodeBase}/last && [ -d "${nodeBase}/$place" ] && [ ! -f "${nodeBase}/$place/exit" ] && echo step=open; } 2>/dev/null
 ${fullDisksFunction}
 echo full=$(fullDisks)
 `
@@ -55,6 +57,8 @@ export interface NodeStatus {
   readonly isStopped: boolean
   /** Told here, so that `check` needs no second script on healthy agents. */
   readonly hasFullDisk?: true
+  /** Its last step has no result: it still runs, or was cut off. Only root can tell. */
+  readonly hasOpenStep?: true
 }
 
 /** Templates for AWS and Azure add `aws`, `aws_master` and others, which DC/OS itself ignores (dcos/dcos dcos_installer/upgrade.py). */
@@ -75,6 +79,7 @@ export function readNode(output: string): NodeStatus {
     brokenSwap: value('swap'),
     activeUnits: words('units'),
     isStopped: words('units').length + words('starting').length === 0,
+    ...(value('step') === 'open' && { hasOpenStep: true }),
     ...(value('full') !== undefined && { hasFullDisk: true }),
   }
 }

@@ -1,9 +1,11 @@
 // Runs a plan from its start, resumes it, or abandons it.
+import { because } from '../base/errors.ts'
 import type { During, Plan, Step } from '../plan/types.ts'
 import { type Drive, startDriving } from './driver.ts'
 import { Refused } from './errors.ts'
-import type { RunOutcome, Stop } from './events.ts'
-import { runUntilStop } from './keep-going.ts'
+import type { NodeBehind, RunOutcome, Stop } from './events.ts'
+import { isHalt, runUntilStop } from './keep-going.ts'
+import { dropGoneNodes } from './membership.ts'
 import { ambiguousIds, visitPlan } from './plan-parts.ts'
 import type { Ports } from './ports.ts'
 import { firstStage, partsLeft } from './resume-point.ts'
@@ -33,6 +35,7 @@ export async function resume(state: RunState, ports: Ports): Promise<RunOutcome>
   return listeningForStops(drive, async () => {
     const leftDown = await closeAllOpen(drive)
     if (leftDown) return end(drive, leftDown)
+    await dropGoneNodes(drive)
     await findUnderWay(drive)
     return goThrough(drive)
   })
@@ -63,14 +66,29 @@ async function goThrough(drive: Drive): Promise<RunOutcome> {
     ),
   )
   if (stop) return end(drive, stop)
-  await drive.record({ event: 'run-finished' })
+  return finish(drive)
+}
+
+/** Only the cluster knows whether there are nodes beside those of the plan. */
+async function finish(drive: Drive): Promise<RunOutcome> {
+  const { ports, state } = drive
+  let behind: readonly NodeBehind[]
+  try {
+    behind = (await ports.membership?.findBehind(state.plan, ports.world)) ?? []
+  } catch (error) {
+    const part = state.plan.stages.at(-1)?.id ?? ''
+    return end(drive, { part, why: 'gate', reason: `can't tell whether nodes have joined: ${because(error)}` })
+  }
+  await drive.record({ event: 'run-finished', ...(behind.length > 0 && { behind }) })
   return { run: 'finished' }
 }
 
 async function end(drive: Drive, stop: Stop): Promise<RunOutcome> {
   if (drive.state.plan.onFailure === 'pause') {
-    await drive.record({ event: 'run-paused', stop })
-    return { run: 'paused', stop }
+    const absent = isHalt(stop) ? [] : (await dropGoneNodes(drive)).map(({ node, id }) => ({ node, id }))
+    const paused = { ...stop, ...(absent.length > 0 && { absent }) }
+    await drive.record({ event: 'run-paused', stop: paused })
+    return { run: 'paused', stop: paused }
   }
   await drive.record({ event: 'run-failed', stop })
   return { run: 'failed', stop }

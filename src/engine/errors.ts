@@ -49,3 +49,15 @@ export class Refused extends DcosctlError {
     super('REFUSED', { what, state: 'Nothing was changed.', next })
   }
 }
+
+/** Thrown by a performer that stops following a step. The step goes on, and a resume finds it again. */
+export class StillRunning extends Failed {
+  override readonly name = 'StillRunning'
+  /** What to type about it. */
+  readonly advice: readonly string[]
+
+  constructor(message: string, advice: readonly string[]) {
+    super(message)
+    this.advice = advice
+  }
+}

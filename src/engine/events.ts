@@ -33,8 +33,16 @@ const stop = z.object({
   remedy: text.exactOptional(),
   /** In doubt: the step can repair what it left (`run resolve PART --as repair`). */
   canRepair: z.literal(true).exactOptional(),
+  /** The step has not failed: it goes on, and this is what to type about it. */
+  stillRuns: z.array(text).exactOptional(),
+  /** Nodes of the plan that the cluster missed then, but had not given up for good. */
+  absent: z.array(z.object({ node, id: text })).exactOptional(),
 })
 export type Stop = Immutable<z.infer<typeof stop>>
+
+/** A node that was not in the plan, and lacks what the run gave to all others. */
+const nodeBehind = z.object({ node, saw: text })
+export type NodeBehind = Immutable<z.infer<typeof nodeBehind>>
 
 export const runEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-started'), run: text, plan, by: driver }),
@@ -55,6 +63,8 @@ export const runEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('lane-finished'), rolling: part, node }),
   z.object({ event: z.literal('lane-stopped'), rolling: part, node, stop }),
   z.object({ event: z.literal('soaked'), rolling: part }),
+  /** The cluster has given up the node with this id for good. The run goes on without it. */
+  z.object({ event: z.literal('node-dropped'), node, id: text }),
   z.object({ event: z.literal('held'), node, by: text, reason: text }),
   z.object({ event: z.literal('released'), node, by: text }),
   /** An operator lets a gate pass once, with a reason. */
@@ -64,7 +74,7 @@ export const runEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-paused'), stop }),
   /** Only with `onFailure: 'end'`: services are started again, and nobody is waited for. */
   z.object({ event: z.literal('run-failed'), stop }),
-  z.object({ event: z.literal('run-finished') }),
+  z.object({ event: z.literal('run-finished'), behind: z.array(nodeBehind).exactOptional() }),
   z.object({ event: z.literal('run-abandoned'), by: text, reason: text }),
 ])
 export type RunEvent = Immutable<z.infer<typeof runEvent>>

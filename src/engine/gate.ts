@@ -5,6 +5,7 @@ import type { ActionData, CheckData, Gate, PartId, Verdict } from '../plan/types
 import { type Countdown, startCountdown } from './countdown.ts'
 import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
+import { dropWhileWaiting } from './membership.ts'
 import { stepBehind } from './plan-parts.ts'
 import type { Checker, Ports } from './ports.ts'
 import { inPlan, type RunState } from './state.ts'
@@ -67,7 +68,10 @@ async function askOnce(drive: Drive, asking: Asking): Promise<Stop | undefined> 
   }
   if (verdict.saw !== asking.lastSaw) await drive.record({ event: 'gate-unwell', part, verdict })
   asking.lastSaw = verdict.saw
-  return countdown.isOver() ? unwell(gate, verdict) : undefined
+  const isOver = countdown.isOver()
+  // Without a node that has just left, the next answer may be another.
+  const hasLeft = await dropWhileWaiting(drive, isOver)
+  return isOver && !hasLeft ? (drive.halted(part) ?? unwell(gate, verdict)) : undefined
 }
 
 async function ask<C extends CheckData>(
@@ -78,7 +82,7 @@ async function ask<C extends CheckData>(
   const kind: C['ask'] = check.ask
   const checker: Checker<C, unknown> = ports.checkers[kind]
   try {
-    const answer = await patience.ask(signal => checker(check, ports.world, signal, wasBegun(state, id)))
+    const answer = await patience.ask(signal => checker(check, ports.world, signal, wasBegun(state, id), state))
     if (answer === undefined) return undefined
     const { saw, remedy } = answer.got
     return { ...answer.got, saw: inShort(saw), ...(remedy && { remedy: remedy.replace('GATE', id) }) }

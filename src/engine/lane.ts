@@ -3,6 +3,7 @@ import type { Lane, NodeName, PartId } from '../plan/types.ts'
 import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
 import { isHalt } from './keep-going.ts'
+import { dropGoneNodes, isDropped } from './membership.ts'
 import { runInOrder } from './sequence.ts'
 
 /** The lanes of a rolling, as this process drives them. */
@@ -31,9 +32,13 @@ export async function runLane(
   going: ActiveLanes,
   canary: boolean,
 ): Promise<void> {
+  const leaves = (part: PartId): Stop | undefined =>
+    isDropped(drive, node) ? { part, why: 'step', reason: `${node} has left the run` } : undefined
   try {
     if (because !== undefined) await drive.record({ event: 'lane-started', rolling, node, because })
-    const stop = await runInOrder(drive, parts)
+    const stop = await runInOrder({ ...drive, halted: part => drive.halted(part) ?? leaves(part) }, parts)
+    if (stop && !isHalt(stop)) await dropGoneNodes(drive)
+    if (isDropped(drive, node)) return
     if (!stop) await drive.record({ event: 'lane-finished', rolling, node })
     else if (isHalt(stop)) going.halted ??= stop
     else {

@@ -6,13 +6,15 @@ import { pause, startCountdown, unlessAborted } from './countdown.ts'
 import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
 import type { ActiveLanes } from './lane.ts'
-import type { Choice } from './ports.ts'
+import { dropWhileWaiting } from './membership.ts'
+import type { Choice, Lanes } from './ports.ts'
 
-/** `thinkAgain`: a lane ended meanwhile, or nothing new may start. */
+/** `thinkAgain`: a lane ended meanwhile, or nothing new may start. `toRetry`: lanes that stopped before a pause. */
 export async function nextLane(
   drive: Drive,
   rolling: Rolling,
   waiting: readonly NodeName[],
+  toRetry: readonly { readonly node: NodeName }[],
   going: ActiveLanes,
 ): Promise<{ start: NodeName; because: string } | { stop: Stop } | { thinkAgain: true }> {
   const { ports, stopping } = drive
@@ -21,11 +23,13 @@ export async function nextLane(
 
   for (;;) {
     const underWay = [...going.underWay]
-    const choice = await patience.ask(() => choose(drive, rolling, waiting, underWay)).catch(notChosen)
+    const stopped = [...going.stopped, ...toRetry].map(({ node }) => node)
+    const choice = await patience.ask(() => choose(drive, rolling, { waiting, underWay, stopped })).catch(notChosen)
     if (!choice || drive.stopping.aborted) return { thinkAgain: true }
     const { got } = choice
     if ('start' in got) return got
 
+    if (await dropWhileWaiting(drive, underWay.length === 0 && patience.isOver())) return { thinkAgain: true }
     if (got.wait !== lastSaid) drive.tell({ event: 'waiting', part: rolling.id, text: got.wait })
     lastSaid = got.wait
     if (underWay.length > 0) {
@@ -34,19 +38,16 @@ export async function nextLane(
       ended.abort()
       return { thinkAgain: true }
     }
-    if (patience.isOver()) return { stop: { part: rolling.id, why: 'gate', reason: unchosen(rolling, got.wait) } }
+    const remedy = got.remedy !== undefined && { remedy: got.remedy }
+    if (patience.isOver())
+      return { stop: { part: rolling.id, why: 'gate', reason: unchosen(rolling, got.wait), ...remedy } }
     await patience.wait()
   }
 }
 
-async function choose(
-  { ports }: Drive,
-  rolling: Rolling,
-  waiting: readonly NodeName[],
-  underWay: readonly NodeName[],
-): Promise<Choice> {
-  const choice = await ports.choose(rolling, { waiting, underWay }, ports.world)
-  if ('start' in choice && !waiting.includes(choice.start))
+async function choose({ ports, state }: Drive, rolling: Rolling, lanes: Lanes): Promise<Choice> {
+  const choice = await ports.choose(rolling, { ...lanes, dropped: state.dropped }, ports.world)
+  if ('start' in choice && !lanes.waiting.includes(choice.start))
     return { wait: `${choice.start} was chosen, but is not waiting` }
   return choice
 }

@@ -33,6 +33,7 @@ export function hold(state: RunState, node: NodeName, by: string, reason: string
   const lane = [...state.rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
   if (!lane) throw new Refused(`${node} is not a node of run ${state.run}.`, ['dcosctl run show'])
   if (lane.is === 'finished') throw new Refused(`${node} is already done, so it can't be put on hold.`)
+  if (lane.is === 'dropped') throw new Refused(`${node} has left the run, so it can't be put on hold.`)
   if (lane.is === 'under-way')
     throw new Refused(`${node} was already started, so it can't be put on hold. \`dcosctl run resume\` finishes it.`)
   return { event: 'held', node, by, reason: mustSay(reason) }

@@ -1,6 +1,6 @@
 // What the engine needs from outside: performers, checkers, a journal, a clock, the lock.
-import type { ActionData, CheckData, NodeName, PartId, Rolling, Verdict } from '../plan/types.ts'
-import type { Driver, RunEvent, TimedEvent } from './events.ts'
+import type { ActionData, CheckData, NodeName, PartId, Plan, Rolling, Verdict } from '../plan/types.ts'
+import type { Driver, NodeBehind, RunEvent, TimedEvent } from './events.ts'
 
 /**
  * What is there before a step. `under-way`: an earlier driver started it, and `perform` follows it.
@@ -45,16 +45,46 @@ export interface Performer<A extends ActionData, W> {
 }
 export type Performers<A extends ActionData, W> = { readonly [D in A['do']]: Performer<Extract<A, { do: D }>, W> }
 
+/** Nodes that a run does without: those that are gone for good, and those that an operator has put on hold. */
+export type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeName>, 'has'>>>
+
 /**
  * Throwing counts as unhealthy. (A method, so that a checker of one kind fits a map of all kinds.)
  * @param again whether the step behind this gate was begun before, so that it may have left something broken
  */
 export type Checker<C extends CheckData, W> = {
-  ask(check: C, world: W, signal: AbortSignal, again?: boolean): Promise<Verdict>
+  ask(check: C, world: W, signal: AbortSignal, again?: boolean, excused?: ExcusedNodes): Promise<Verdict>
 }['ask']
 export type Checkers<C extends CheckData, W> = { readonly [K in C['ask']]: Checker<Extract<C, { ask: K }>, W> }
 
-export type Choice = { readonly start: NodeName; readonly because: string } | { readonly wait: string }
+export type Choice =
+  | { readonly start: NodeName; readonly because: string }
+  | { readonly wait: string; readonly remedy?: string }
+
+/** The lanes of a rolling, as its chooser sees them. */
+export interface Lanes {
+  /** One of these is to be chosen. */
+  readonly waiting: readonly NodeName[]
+  readonly underWay: readonly NodeName[]
+  /** They have failed, and may have left a step running. */
+  readonly stopped?: readonly NodeName[]
+  readonly dropped?: ExcusedNodes['dropped']
+}
+
+export interface MissingNode {
+  readonly node: NodeName
+  /** As the cluster knows it. */
+  readonly id: string
+  /** It will never come back. */
+  readonly isGone: boolean
+}
+
+/** The plan says which nodes may be touched; only the cluster says which ones there are. */
+export interface Membership<A extends ActionData, C extends CheckData, W> {
+  findMissing(plan: Plan<A, C>, world: W): Promise<readonly MissingNode[]>
+  /** Asked when all parts are done. Throwing pauses the run. */
+  findBehind(plan: Plan<A, C>, world: W): Promise<readonly NodeBehind[]>
+}
 
 export interface Journal {
   /** Resolves once all are on disk, in order. Rejects if they can't be written. */
@@ -91,11 +121,9 @@ export interface Ports<A extends ActionData = ActionData, C extends CheckData = 
   readonly performers: Performers<A, W>
   readonly checkers: Checkers<C, W>
   /** Chooses the next lane. Throwing counts as `wait`. */
-  choose(
-    rolling: Rolling<A, C>,
-    lanes: { readonly waiting: readonly NodeName[]; readonly underWay: readonly NodeName[] },
-    world: W,
-  ): Promise<Choice>
+  choose(rolling: Rolling<A, C>, lanes: Lanes, world: W): Promise<Choice>
+  /** Without it, the plan's nodes are all that there are. */
+  readonly membership?: Membership<A, C, W>
   readonly journal: Journal
   readonly clock: Clock
   readonly hold: Hold

@@ -17,8 +17,10 @@ function isFinished(part: Exclude<Part, Gate>, { state }: ResumeState): boolean 
       return inPlan(state.steps, part.id).is === 'finished'
     case 'during':
       return inPlan(state.durings, part.id) === 'finished'
-    case 'rolling':
-      return inPlan(state.rollings, part.id).finished === part.lanes.length
+    case 'rolling': {
+      const { finished, dropped } = inPlan(state.rollings, part.id)
+      return finished + dropped === part.lanes.length
+    }
   }
 }
 

@@ -6,13 +6,13 @@ import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
 import { type ActiveLanes, runLane } from './lane.ts'
 import { nextLane } from './next-lane.ts'
-import { inPlan, type RollingState } from './state.ts'
+import { inPlan, type RollingState, type RunState } from './state.ts'
 
 /** Returns `undefined` if all lanes are done. Lanes that an earlier driver started go first. */
 export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop | undefined> {
   const state = inPlan(drive.state.rollings, rolling.id)
   const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
-  const { underWay, stopped, waiting, held } = queues(rolling, state, drive.state.held)
+  const { underWay, stopped, waiting } = queues(rolling, state, drive.state.held)
   const going: ActiveLanes = { underWay: new Set(), stopped: [], laneEnded: Promise.withResolvers() }
   let notChosen: Stop | undefined
 
@@ -27,10 +27,21 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
     })
   }
   const left = (): number => underWay.length + stopped.length + waiting.length
+  let dropsSeen = drive.state.dropped.size
+  const removeDropped = (): void => {
+    if (dropsSeen === drive.state.dropped.size) return
+    dropsSeen = drive.state.dropped.size
+    const stays = (node: NodeName) => !drive.state.dropped.has(node)
+    for (const nodes of [underWay, waiting]) keepOnly(nodes, stays)
+    for (const lanes of [stopped, going.stopped])
+      keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => stays(node))
+  }
   const mayStart = (): boolean =>
     !going.halted && !going.thrown && !notChosen && !drive.stopping.aborted && !isOverBudget(rolling, going)
 
-  while (going.underWay.size > 0 || (mayStart() && left() > 0)) {
+  for (;;) {
+    removeDropped()
+    if (going.underWay.size === 0 && !(mayStart() && left() > 0)) break
     const window = isCanaryTime(rolling, state) ? 1 : rolling.atMost
     if (!mayStart() || going.underWay.size >= window || left() === 0) {
       await going.laneEnded.promise
@@ -49,7 +60,7 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
     // A stopped lane goes before new ones. It takes its node down again, so it waits for its turn
     // too.
     const [again] = stopped
-    const choice = await nextLane(drive, rolling, again ? [again.node] : waiting, going)
+    const choice = await nextLane(drive, rolling, again ? [again.node] : waiting, stopped, going)
     if ('start' in choice && mayStart()) {
       if (again) stopped.shift()
       else waiting.splice(waiting.indexOf(choice.start), 1)
@@ -58,7 +69,13 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
   }
 
   if (going.thrown) throw going.thrown.error
-  return drive.halted(rolling.id) ?? going.halted ?? stopOf(rolling, going) ?? notChosen ?? notBegun(rolling, held)
+  return (
+    drive.halted(rolling.id) ?? going.halted ?? stopOf(rolling, going) ?? notChosen ?? notBegun(rolling, drive.state)
+  )
+}
+
+function keepOnly<T>(list: T[], stays: (item: T) => boolean): void {
+  for (let at = list.length - 1; at >= 0; at--) if (!stays(list[at] as T)) list.splice(at, 1)
 }
 
 /** A hold stops lanes that wait or have stopped, but not those that were started. */
@@ -70,21 +87,19 @@ function queues(
   const underWay: NodeName[] = []
   const stopped: { readonly node: NodeName; readonly because: string }[] = []
   const waiting: NodeName[] = []
-  const held: string[] = []
   for (const { node } of lanes) {
     const lane = inPlan(state.lanes, node)
-    const hold = heldNodes.get(node)
-    if (lane.is === 'finished') continue
+    if (lane.is === 'finished' || lane.is === 'dropped') continue
     if (lane.is === 'under-way') underWay.push(node)
-    else if (hold) held.push(`${node} is on hold by ${hold.by}: ${hold.reason}`)
+    else if (heldNodes.has(node)) continue
     else if (lane.is === 'stopped') stopped.push({ node, because: `second try; it had failed: ${lane.stop.reason}` })
     else waiting.push(node)
   }
-  return { underWay, stopped, waiting, held }
+  return { underWay, stopped, waiting }
 }
 
-function isCanaryTime({ canaries, lanes }: Rolling, { finished }: RollingState): boolean {
-  return finished < Math.min(canaries, lanes.length)
+function isCanaryTime({ canaries, lanes }: Rolling, { finished, dropped }: RollingState): boolean {
+  return finished < Math.min(canaries, lanes.length - dropped)
 }
 
 function mustSoak(rolling: Rolling, state: RollingState): boolean {
@@ -115,7 +130,10 @@ function stopOf({ budget, lanes }: Rolling, { stopped }: ActiveLanes): Stop | un
   return { ...first.stop, why: 'budget', reason }
 }
 
-function notBegun({ id }: Rolling, held: readonly string[]): Stop | undefined {
-  if (held.length === 0) return undefined
-  return { part: id, why: 'gate', reason: `all other nodes are done, but ${held.join('; ')}` }
+function notBegun({ id }: Rolling, { rollings, held }: RunState): Stop | undefined {
+  const { lanes } = inPlan(rollings, id)
+  const left = [...held].filter(([node]) => lanes.has(node) && lanes.get(node)?.is !== 'finished')
+  if (left.length === 0) return undefined
+  const holds = left.map(([node, { by, reason }]) => `${node} is on hold by ${by}: ${reason}`)
+  return { part: id, why: 'gate', reason: `all other nodes are done, but ${holds.join('; ')}` }
 }

@@ -1,7 +1,7 @@
 // Computes the state of a run from its events.
 import { Failed } from '../base/errors.ts'
 import type { During, NodeName, PartId, Plan, Verdict } from '../plan/types.ts'
-import type { Driver, RunEvent, StepPresence, Stop } from './events.ts'
+import type { Driver, NodeBehind, RunEvent, StepPresence, Stop } from './events.ts'
 import { visitPlan } from './plan-parts.ts'
 
 type StepState = (
@@ -35,6 +35,8 @@ export type LaneState =
   | { readonly is: 'under-way'; readonly because: string }
   | { readonly is: 'finished'; readonly because: string }
   | { readonly is: 'stopped'; readonly because: string; readonly stop: Stop }
+  /** Its node has ceased to exist. */
+  | { readonly is: 'dropped'; readonly because: string }
 
 export interface RollingState {
   readonly lanes: ReadonlyMap<NodeName, LaneState>
@@ -42,12 +44,13 @@ export interface RollingState {
   /** In order. */
   readonly choices: readonly { readonly node: NodeName; readonly because: string }[]
   readonly finished: number
+  readonly dropped: number
 }
 
 type Status =
   | { readonly is: 'running' }
   | { readonly is: 'paused' | 'failed'; readonly stop: Stop }
-  | { readonly is: 'finished' }
+  | { readonly is: 'finished'; readonly behind?: readonly NodeBehind[] }
   | { readonly is: 'abandoned'; readonly by: string; readonly reason: string }
 
 export interface RunState {
@@ -61,6 +64,8 @@ export interface RunState {
   readonly durings: ReadonlyMap<PartId, DuringState>
   readonly rollings: ReadonlyMap<PartId, RollingState>
   readonly held: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>
+  /** Nodes that have left the run, with their ids. */
+  readonly dropped: ReadonlyMap<NodeName, string>
 }
 
 /** Call `hear` for each event in order; `state` is always current. */
@@ -74,6 +79,7 @@ interface MutableRolling {
   readonly choices: { readonly node: NodeName; readonly because: string }[]
   soaked: boolean
   finished: number
+  dropped: number
 }
 
 type Started = Extract<RunEvent, { event: 'run-started' }>
@@ -93,9 +99,21 @@ export function initialState({ run, plan, by }: Started): RunState {
         choices: [],
         soaked: false,
         finished: 0,
+        dropped: 0,
       }),
   })
-  return { run, plan, status: { is: 'running' }, drivers: [by], steps, gates, durings, rollings, held: new Map() }
+  return {
+    run,
+    plan,
+    status: { is: 'running' },
+    drivers: [by],
+    steps,
+    gates,
+    durings,
+    rollings,
+    held: new Map(),
+    dropped: new Map(),
+  }
 }
 
 /** Leaves `from` as it is. Each event costs the same, however long the run. */
@@ -108,6 +126,7 @@ export function followRun(from: RunState): FollowedRun {
   for (const [id, rolling] of from.rollings)
     rollings.set(id, { ...rolling, lanes: new Map(rolling.lanes), choices: [...rolling.choices] })
   const held = new Map(from.held)
+  const dropped = new Map(from.dropped)
   const drivers = [...from.drivers]
   let status = from.status
 
@@ -150,7 +169,20 @@ export function followRun(from: RunState): FollowedRun {
     if (why === 'in-doubt') steps.set(part, { is: 'in-doubt', reason, attempt: attemptOf(part) })
   }
 
+  function drop(node: NodeName, id: string): void {
+    dropped.set(node, id)
+    held.delete(node)
+    for (const rolling of rollings.values()) {
+      const lane = rolling.lanes.get(node)
+      if (!lane || lane.is === 'finished' || lane.is === 'dropped') continue
+      rolling.lanes.set(node, { is: 'dropped', because: 'it is gone for good' })
+      rolling.dropped++
+    }
+  }
+
   function hear(event: RunEvent): void {
+    // A lane may have been writing its own record while its node was dropped.
+    if ('rolling' in event && 'node' in event && dropped.has(event.node)) return
     switch (event.event) {
       case 'run-started':
         if (event.run !== run) throw new Failed(`the journal of run ${run} starts another one, ${event.run}`)
@@ -198,6 +230,9 @@ export function followRun(from: RunState): FollowedRun {
       case 'soaked':
         inPlan(rollings, event.rolling).soaked = true
         break
+      case 'node-dropped':
+        drop(event.node, event.id)
+        break
       case 'held':
         held.set(event.node, { by: event.by, reason: event.reason })
         break
@@ -230,7 +265,7 @@ export function followRun(from: RunState): FollowedRun {
         doubted(event.stop)
         break
       case 'run-finished':
-        status = { is: 'finished' }
+        status = { is: 'finished', ...(event.behind && { behind: event.behind }) }
         break
       case 'run-abandoned':
         status = { is: 'abandoned', by: event.by, reason: event.reason }
@@ -251,6 +286,7 @@ export function followRun(from: RunState): FollowedRun {
       durings,
       rollings,
       held,
+      dropped,
     },
     hear,
   }

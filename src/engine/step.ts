@@ -3,7 +3,7 @@ import { because, remedyOf } from '../base/errors.ts'
 import type { ActionData, PartId, Step } from '../plan/types.ts'
 import { pause, unlessAborted } from './countdown.ts'
 import { contextOf, type Drive } from './driver.ts'
-import { InDoubt, LockLost } from './errors.ts'
+import { InDoubt, LockLost, StillRunning } from './errors.ts'
 import type { Stop } from './events.ts'
 import type { Look, Performer, Ports, StepContext } from './ports.ts'
 import { inPlan } from './state.ts'
@@ -73,6 +73,7 @@ async function performIt(drive: Drive, { id: part, title, action }: Step): Promi
   } catch (error) {
     const halted = drive.halted(part)
     if (halted && drive.leaving.aborted) return halted // a resume will look at it
+    if (error instanceof StillRunning) return { part, why: 'step', reason: error.message, stillRuns: error.advice }
     if (error instanceof InDoubt) return inDoubt(part, error.message, error.canRepair)
     await drive.record({ event: 'step-failed', part, error: because(error) })
     const remedy = remedyOf(error)

@@ -2,12 +2,13 @@
 
 import { type AgentStanding, isDeactivated } from '../cluster/agent-standing.ts'
 import { compareNames } from '../cluster/ranks.ts'
-import { readRun, runsFolder } from '../engine/runs.ts'
+import { type ListedRun, readRun, runsFolder } from '../engine/runs.ts'
 import { adviceOnOtherCluster, isUndoing, lockAdvice, workstationFor } from '../lock/advice.ts'
 import { type LockHeld, lockHeld, sayLock, sayWork } from '../lock/held.ts'
 import { readLockAtOnce } from '../lock/session.ts'
 import { apps, deployments } from '../marathon/marathon.ts'
 import { sayHowFar } from '../output/how-far.ts'
+import { findFrozenSettings } from '../runs/frozen-settings.ts'
 import { progressHere } from '../runs/local-progress.ts'
 import { nextWhenPaused } from '../runs/outcome.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
@@ -78,24 +79,31 @@ export async function lockOf(world: World) {
   if (!lock) return undefined
   const { name } = world.file.cluster
   const progress = await progressHere(name, lock.run)
+  const listed = await readRun(runsFolder(process.env, name), lock.run)
+  const lanes = 'state' in listed ? [...listed.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
     says: [sayLock(lock), progress ?? []].flat().join('. '),
-    run: await runOf(world, lock),
+    name: lock.run,
+    run: await runOf(world, lock, listed),
+    /** The nodes that it works on, if its journal is here. */
+    agents: lanes.flatMap(([node, { is }]) => (is === 'under-way' ? [node] : [])),
   }
 }
 
 /** Its run as a cause. For one that paused here, the same reason and advice as when it paused. */
-async function runOf(world: World, lock: LockHeld): Promise<Pick<Cause, 'says' | 'next'>> {
+async function runOf(world: World, lock: LockHeld, listed: ListedRun): Promise<Pick<Cause, 'says' | 'next'>> {
   const { who, since, driver, restores } = lock
   const cluster = world.file.cluster.name
   const which = `The ${sayWork(lock)} that ${who.user}@${who.host} began at ${sayMoment(since)}`
   if (driver)
     return { says: `${which} is running.`, next: ['wait until it pauses or ends, then look again:  dcosctl status'] }
-  const listed = await readRun(runsFolder(process.env, cluster), lock.run)
   if ('state' in listed && listed.state.status.is === 'paused') {
     const { stop } = listed.state.status
-    const says = [`${which} is paused: ${stop.reason.replace(/\.$/, '')}.`, ...sayHowFar(listed.state)].join(' ')
-    return { says, next: nextWhenPaused(stop, listed.state) }
+    const frozen = findFrozenSettings(listed.state, world.file)
+    const says = [`${which} is paused: ${stop.reason.replace(/\.$/, '')}.`, ...sayHowFar(listed.state), ...frozen].join(
+      ' ',
+    )
+    return { says, next: nextWhenPaused(stop, listed.state, frozen.length > 0) }
   }
   const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== world.file.cluster.id) return { says, next: adviceOnOtherCluster(lock) }

@@ -27,6 +27,7 @@ import {
   knownNow,
   type MasterRow,
 } from './cluster-status.ts'
+import { findLeftoversOnAgents, findStepOn } from './leftovers.ts'
 import { agentsOf, appsOf, lockOf, znodesNow } from './status-parts.ts'
 
 export const statusOfCluster = (world: World, now = new Date()): Promise<ClusterStatus> => oneLook(world, now).whole
@@ -73,6 +74,12 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
         lookAtAgents(world, knownNow(await agents), knownNow(await apps)),
       longTime,
     ),
+    steps: masters.map(({ name }) => asking(() => findStepOn(world, name), someTime)),
+    leftovers: asking(
+      async (lock: Promise<Answer<{ readonly agents: readonly string[] } | undefined>>) =>
+        findLeftoversOnAgents(world, knownNow(await lock)?.agents ?? []),
+      longTime,
+    ),
     znodes: asking(() => znodesNow(world), someTime),
     lastTry: asking(async () => (await readLastBackup(lastBackupPath(process.env, cluster.name), cluster.id))?.ended),
     lostLogs: asking(() => mastersWithLostLogs(world)),
@@ -90,11 +97,13 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
       [...new Set(all.flatMap(({ version }) => knownNow(version) ?? []))].filter(isKnown).toSorted(),
     )
     const [agents, apps] = [ask.agents(now), ask.apps(now)]
+    const locked = ask.lock(now)
+    const [leftovers, onSteps] = [ask.leftovers(now, locked), Promise.all(ask.steps.map(step => step(now)))]
     const [znodes, lastTry, lostLogs, lock, backup, nightly, onAgents, ...onMasters] = await Promise.all([
       ask.znodes(now).then(knownNow),
       ask.lastTry(now).then(knownNow),
       ask.lostLogs(now),
-      ask.lock(now),
+      locked,
       ask.backup(now, versions),
       ask.nightly(now),
       ask.onAgents(now, agents, apps),
@@ -111,7 +120,10 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
       lock: saidOf(lock, held => held?.says ?? null),
     }
     const nodes = new Map([...onMasters, ...(knownNow(onAgents) ?? [])])
-    const causes = diagnose({ ...answers, nodes, znodes, lastTry, run: knownNow(lock)?.run, here, now })
+    const { steps: onAgentsSteps = [], behind } = knownNow(await leftovers) ?? {}
+    const steps = [...(await onSteps).flatMap(answer => knownNow(answer) ?? []), ...onAgentsSteps]
+    const { run, name: lockedBy } = knownNow(lock) ?? {}
+    const causes = diagnose({ ...answers, nodes, znodes, lastTry, run, lockedBy, steps, behind, here, now })
     return { ...answers, causes, next: remediesOf(causes) }
   }
 }

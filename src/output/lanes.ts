@@ -25,7 +25,7 @@ export function rollingRow(
 }
 
 function counts({ lanes }: Rolling, state: RollingState, { state: { held, status } }: Watch): string {
-  const of = { waiting: 0, 'under-way': 0, finished: 0, stopped: 0 }
+  const of = { waiting: 0, 'under-way': 0, finished: 0, stopped: 0, dropped: 0 }
   let onHold = 0
   for (const [node, { is }] of state.lanes) {
     of[is]++
@@ -35,6 +35,7 @@ function counts({ lanes }: Rolling, state: RollingState, { state: { held, status
   const said = [`${of.finished} of ${lanes.length} done`]
   if (of['under-way'] > 0) said.push(`${of['under-way']} ${running ? 'in progress' : 'started'}`)
   if (of.stopped > 0) said.push(`${of.stopped} failed`)
+  if (of.dropped > 0) said.push(`${of.dropped} gone`)
   if (onHold > 0) said.push(`${onHold} on hold`)
   if (!running && of.waiting > onHold) said.push(`${of.waiting - onHold} not started`)
   return said.join(', ')

@@ -42,8 +42,8 @@ function markOf(part: Part, watch: Watch): Mark {
       return together(marksOf([part.open, ...part.parts, part.close], watch, false), begun)
     }
     case 'rolling': {
-      const { finished, lanes } = inPlan(state.rollings, part.id)
-      if (finished === part.lanes.length) return 'done'
+      const { finished, dropped, lanes } = inPlan(state.rollings, part.id)
+      if (finished + dropped === part.lanes.length) return 'done'
       const some = (is: string): boolean => [...lanes.values()].some(lane => lane.is === is)
       if (!isRunning(state) && (some('stopped') || (stoodHere && stop.why === 'gate'))) return 'stopped'
       return finished > 0 || stoodHere || some('under-way') || some('stopped') ? begun : 'not-begun'

@@ -121,6 +121,8 @@ function decisionTable(events: readonly Journaled[], { plan }: RunState): Html {
         return [[at, event.by, `continue although this check fails: ${title(event.part)}`, event.reason]]
       case 'resolved':
         return [[at, event.by, `${resolutions[event.as]}: ${title(event.part)}`, event.reason]]
+      case 'node-dropped':
+        return [[at, 'Mesos', `${event.node} left the run`, `${event.id} is marked gone`]]
       case 'held':
         return [[at, event.by, `put ${event.node} on hold`, event.reason]]
       case 'released':

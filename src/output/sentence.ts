@@ -54,6 +54,8 @@ export function sentence(event: TimedEvent, titles: ReadonlyMap<PartId, Named>):
       return { where: event.node, text: `! failed: ${withoutNodePrefix(event.node, event.stop.reason)}` }
     case 'soaked':
       return at(event.rolling, title => `= ${title}: the canaries are healthy`)
+    case 'node-dropped':
+      return { where: event.node, text: `= left the run: Mesos has marked ${event.id} gone` }
     case 'held':
       return { where: event.node, text: `= put on hold by ${event.by}: ${event.reason}` }
     case 'released':
@@ -67,7 +69,11 @@ export function sentence(event: TimedEvent, titles: ReadonlyMap<PartId, Named>):
     case 'run-failed':
       return run(`! failed: ${event.stop.reason}`)
     case 'run-finished':
-      return run('+ finished')
+      return run(
+        event.behind
+          ? `! finished, but ${event.behind.length} more ${event.behind.length === 1 ? 'node is' : 'nodes are'} behind`
+          : '+ finished',
+      )
     case 'run-abandoned':
       return run(`! abandoned by ${event.by}: ${event.reason}`)
     case 'said':

@@ -103,6 +103,14 @@ export function timeLeft(): TimeLeft {
           times.failed.add(event.node)
           return
         }
+        case 'node-dropped':
+          for (const { id, lanes } of rollingsOf(plan)) {
+            if (!lanes.some(({ node }) => node === event.node)) continue
+            // Like a failed one, it takes no more time.
+            timesOf(id).started.delete(event.node)
+            timesOf(id).failed.add(event.node)
+          }
+          return
         case 'soaked':
           timesOf(event.rolling).soaked = true
       }

@@ -128,6 +128,8 @@ export const check = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('others-can-fill'), node: nodeName, others: names }),
   /** ZooKeeper on this master has everything that the others have, and an id of its own. */
   z.strictObject({ ask: z.literal('member-is-filled'), node: nodeName, others: names }),
+  /** On the masters, and on the sampled agents that answer. */
+  z.strictObject({ ask: z.literal('no-running-step'), except: nodeName }),
   z.strictObject({ ask: z.literal('marathon-answers') }),
   z.strictObject({ ask: z.literal('service-answers'), node: nodeName, service: oneService, answers: z.boolean() }),
 ])

@@ -17,6 +17,7 @@ import { hostsReady } from '../checks/hosts-ready.ts'
 import { marathonAnswers } from '../checks/marathon-answers.ts'
 import { memberIsFilled } from '../checks/member-is-filled.ts'
 import { noDeployments } from '../checks/no-deployments.ts'
+import { noRunningStep } from '../checks/no-running-step.ts'
 import { nodeIsWell } from '../checks/node-is-well.ts'
 import { oneMesosLeader } from '../checks/one-mesos-leader.ts'
 import { oneVersion } from '../checks/one-version.ts'
@@ -69,6 +70,7 @@ export const checkers: Checkers<Check, World> = {
   'ready-for-swap': readyForSwap,
   'others-can-fill': othersCanFill,
   'member-is-filled': memberIsFilled,
+  'no-running-step': noRunningStep,
   'marathon-answers': marathonAnswers,
   'service-answers': serviceAnswers,
 }

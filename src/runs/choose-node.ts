@@ -2,13 +2,15 @@
 import { absentTooLong, clearAbsence } from '../checks/agent-absence.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { byRank, sayLeads } from '../cluster/ranks.ts'
-import type { Choice, Ports } from '../engine/ports.ts'
+import type { Choice, Lanes, Ports } from '../engine/ports.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import type { NodeName, Rolling } from '../plan/types.ts'
+import { findBusyNodes } from '../survey/busy-nodes.ts'
 import { whoLeads } from '../survey/leaders.ts'
 import { nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
-import type { World } from '../world/world.ts'
+import { formatRunningStep } from '../survey/running-steps.ts'
+import { masterNames, type World } from '../world/world.ts'
 
 export const choose: Ports<Action, Check, World>['choose'] = async (rolling, lanes, world) => {
   switch (rolling.order) {
@@ -42,28 +44,42 @@ async function chooseLast(node: NodeName, world: World): Promise<Choice> {
   return { start: node, because: what ? `${sayLeads(what)}; the last master` : 'the last master' }
 }
 
-/** Agents that are down for any other reason count too, but for those that somebody drained: no task misses them. */
+/**
+ * Agents that are down for any other reason count too, and so do those on which a step of any run still runs. Those that
+ * somebody drained don't: no task misses them.
+ */
 async function asListed(
   { atMost, lanes }: Rolling<Action, Check>,
-  { waiting, underWay }: { readonly waiting: readonly NodeName[]; readonly underWay: readonly NodeName[] },
+  { waiting, underWay, stopped = [], dropped }: Lanes,
   world: World,
 ): Promise<Choice> {
-  const { agents } = await readAgents(world)
-  const up = new Set(agents.filter(({ standing }) => standing !== 'not active').map(agent => nameOfAgent(world, agent)))
+  const agents = (await readAgents(world)).agents.map(agent => ({ ...agent, name: nameOfAgent(world, agent) }))
+  const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // No gate watches a node whose lane has stopped, and it may have come back.
   for (const node of up) clearAbsence(world, node)
-  const down = new Set(lanes.map(({ node }) => node).filter(node => !up.has(node) && !underWay.includes(node)))
+  const steps = (await findBusyNodes(world, { again: stopped, up })).filter(
+    ({ node }) => !underWay.includes(node) && !dropped?.has(node),
+  )
+  const remedy = 'see how to wait for it or end it:  dcosctl status'
+  const onMaster = steps.find(({ node }) => masterNames(world).includes(node))
+  if (onMaster) return { wait: formatRunningStep(onMaster), remedy }
+
+  const known = [...lanes.flatMap(({ node }) => (dropped?.has(node) ? [] : [node])), ...agents.map(({ name }) => name)]
+  const down = new Set(known.filter(node => !up.has(node) && !underWay.includes(node)))
+  const busy = new Set(steps.map(({ node }) => node))
   // Prefer a node that is down already: upgrading it takes no other agent away.
-  const next = waiting.find(node => down.has(node)) ?? waiting[0]
+  const next = waiting.find(node => down.has(node)) ?? waiting.find(node => !busy.has(node)) ?? waiting[0]
   if (!next) return { wait: 'no node is waiting' }
-  const late = absentTooLong(world).filter(node => node !== next)
+  const late = absentTooLong(world).filter(node => node !== next && !dropped?.has(node))
   if (late.length > 0)
     return { wait: `waiting for ${listSome(late)}: Mesos is about to give up on ${late.length === 1 ? 'it' : 'them'}` }
-  const others = [...down].filter(node => node !== next)
+  const others = [...new Set([...down, ...busy])].filter(node => node !== next)
   if (underWay.length + others.length >= atMost) {
-    return {
-      wait: `at most ${atMost} may be down, and ${listSome([...underWay, ...others])} ${underWay.length + others.length === 1 ? 'is' : 'are'}`,
-    }
+    const wait = `at most ${atMost} may be down, and ${listSome([...underWay, ...others])} ${underWay.length + others.length === 1 ? 'is' : 'are'}`
+    const counted = steps.filter(({ node }) => node !== next)
+    return counted.length === 0
+      ? { wait }
+      : { wait: `${wait}: ${listSome(counted.map(formatRunningStep), '; ')}`, remedy }
   }
   const because = down.has(next) ? 'down already' : 'next in the list'
   return {

@@ -23,6 +23,7 @@ import { performers } from './actions.ts'
 import { checkers } from './checks.ts'
 import { choose } from './choose-node.ts'
 import type { Listening } from './interruption.ts'
+import { membership } from './membership.ts'
 import { rendererFor } from './renderers.ts'
 
 export interface RunFlags {
@@ -107,6 +108,7 @@ function portsFor(
     performers,
     checkers,
     choose,
+    membership,
     journal,
     clock: systemClock,
     hold,

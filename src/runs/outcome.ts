@@ -9,7 +9,8 @@ import type { RunState } from '../engine/state.ts'
 import { ranges } from '../plan/ranges.ts'
 import type { PartId } from '../plan/types.ts'
 import { sayDataInPlace } from '../restore/swap/outcome.ts'
-import type { RunResult } from './drive.ts'
+import type { ExplainedRun } from './aftermath.ts'
+import { adviceOnMissingAgents, finishedWithNodesBehind } from './missing-agents.ts'
 import { unfinishedWork } from './unfinished-work.ts'
 
 const codes: { readonly [W in Stop['why']]: Code } = {
@@ -21,14 +22,15 @@ const codes: { readonly [W in Stop['why']]: Code } = {
   interrupted: 'INTERRUPTED',
 }
 
-/** Undefined if the run has finished. */
-export function runError({ run, outcome, state }: RunResult): DcosctlError | undefined {
+/** Undefined if the run has finished, and no node is behind. */
+export function runError({ run, outcome, state, frozen = [] }: ExplainedRun): DcosctlError | undefined {
   switch (outcome.run) {
     case 'finished':
+      return finishedWithNodesBehind(state)
     case 'abandoned':
       return undefined
     case 'paused':
-      return paused(run, outcome.stop, state)
+      return paused(run, outcome.stop, state, frozen)
     case 'failed':
       return isBackupTaken(state) ? stoppedAfterBackup(run, outcome.stop) : failed(outcome, state)
   }
@@ -52,16 +54,26 @@ export function stoppedAfterBackup(run: string, { why, reason }: Stop): DcosctlE
   })
 }
 
-const paused = (run: string, stop: Stop, state: RunState): DcosctlError =>
+const paused = (run: string, stop: Stop, state: RunState, frozen: readonly string[]): DcosctlError =>
   new DcosctlError(codes[stop.why], {
     what: `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.'),
-    state: [...stateOfNodes(state).split('\n'), ...unfinishedWork(state).map(work => work.state)],
-    next: nextWhenPaused(stop, state),
+    state: [...stateOfNodes(state).split('\n'), ...unfinishedWork(state).map(work => work.state), ...frozen],
+    next: nextWhenPaused(stop, state, frozen.length > 0),
   })
 
-/** What to type about a paused run, on the workstation that has its journal. */
-export function nextWhenPaused(stop: Stop, state: RunState): readonly string[] {
+/**
+ * What to type about a paused run, on the workstation that has its journal.
+ * @param hasFrozenSettings whether its plan and the cluster file differ
+ */
+export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = false): readonly string[] {
   const resume = 'then continue:  dcosctl run resume'
+  const abandon = hasFrozenSettings
+    ? "to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'"
+    : "or give up:  dcosctl run abandon --reason '…'"
+  if (stop.stillRuns) return [...stop.stillRuns, 'then follow it again, or try it again:  dcosctl run resume', abandon]
+  const aboutAgents = adviceOnMissingAgents(stop, state)
+  // Neither an override nor an answer helps a node that is not there.
+  if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]
   if (gateOf(state.plan, stop.part)?.check.ask === 'operator-agrees')
     return [
       `let the new version replace the old one:  dcosctl run resume --override ${stop.part} --reason '…'`,
@@ -90,7 +102,7 @@ export function nextWhenPaused(stop: Stop, state: RunState): readonly string[] {
   }
   // In doubt, the remedy is the command that is printed below anyway.
   const first = stop.remedy === undefined || stop.why === 'in-doubt' ? [] : [stop.remedy]
-  return [...first, ...next[stop.why], "or give up:  dcosctl run abandon --reason '…'"]
+  return [...first, ...aboutAgents.next, ...next[stop.why], abandon]
 }
 
 function canOverride({ plan }: RunState, part: PartId): boolean {
@@ -106,6 +118,7 @@ function failed({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, during
     what: `${what}: ${stop.reason}.`.replace(/\.\.$/, '.'),
     state: down ? leftDown : state,
     next: [
+      ...(stop.stillRuns ?? []),
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
       `then ${again === 'dcosctl status' ? 'look' : 'try'} again:  ${again}`,
     ],
@@ -192,6 +205,7 @@ function stateOfNodes(state: RunState): string {
       const said = [
         ...(done.length > 0 ? [`done: ${say(done)}`] : []),
         ...(begun.length > 0 ? [`started: ${say(begun)}`] : []),
+        ...(by('dropped').length > 0 ? [`gone: ${say(by('dropped'))}`] : []),
         ...(waiting.length > 0 ? [`not started: ${say(waiting)}`] : []),
       ]
       return [`${part.title} ${said.join('; ')}.`]

@@ -3,13 +3,14 @@ import { askPerson } from '../cli/ask-person.ts'
 import { whoDecides } from '../cli/whoami.ts'
 import { stepOf } from '../engine/plan-parts.ts'
 import type { World } from '../world/world.ts'
-import type { RunFlags, RunResult } from './drive.ts'
+import type { ExplainedRun } from './aftermath.ts'
+import type { RunFlags } from './drive.ts'
 import { knownRun } from './find-run.ts'
 import { resolveStep } from './record-decision.ts'
 import { resumeRun } from './resume.ts'
 
 /** Where nobody can be asked, the run stays paused, and its report says what to type. */
-export async function repairIfAgreed(world: World, result: RunResult, flags: RunFlags): Promise<RunResult> {
+export async function repairIfAgreed(world: World, result: ExplainedRun, flags: RunFlags): Promise<ExplainedRun> {
   const { run, outcome } = result
   const canAsk = process.stdin.isTTY && process.stderr.isTTY
   if (!canAsk || outcome.run !== 'paused' || outcome.stop.canRepair !== true) return result

@@ -5,15 +5,17 @@ import { table } from '../cli/table.ts'
 import { whoami } from '../cli/whoami.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { sayDuration } from '../config/duration.ts'
-import type { Stop } from '../engine/events.ts'
+import type { NodeBehind, Stop } from '../engine/events.ts'
 import type { ListedRun } from '../engine/runs.ts'
 import type { RunState } from '../engine/state.ts'
 import { processAlive } from '../lock/process-alive.ts'
 import { paint } from '../output/terminal.ts'
 import { planJson } from '../plan/plan-json.ts'
-import type { LanePart, Part } from '../plan/types.ts'
+import type { LanePart, NodeName, Part } from '../plan/types.ts'
 import { points, textColumns, wrap } from '../plan/wrap.ts'
 import { sayDataInPlace } from '../restore/swap/outcome.ts'
+import type { RunningSteps } from '../survey/running-steps.ts'
+import { type ExplainedRun, explainRunningSteps } from './aftermath.ts'
 import type { RunResult } from './drive.ts'
 import type { KnownRun } from './find-run.ts'
 import { isBackupTaken, nextWhenPaused, runError } from './outcome.ts'
@@ -72,29 +74,69 @@ export interface RunEnding {
   readonly run: string
   readonly status: RunResult['outcome']['run']
   readonly stop?: Stop
+  /** Agents that joined during the run, and lack what it gave to all others. */
+  readonly behind?: readonly NodeBehind[]
+  /** Agents of the plan that have ceased to exist. */
+  readonly dropped?: readonly NodeName[]
+  /** Steps that still run after the run was abandoned, and nodes that can't say. */
+  readonly running?: RunningSteps
 }
 
 /** The answer for a run that has ended, and an error if it has not finished. */
-export function reportRun(result: RunResult): Report<RunEnding> {
-  const { run, outcome, state } = result
+export function reportRun(result: ExplainedRun): Report<RunEnding> {
+  const { run, outcome, state, running } = result
+  const behind = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
   if (result.onlyReleased) {
     const text = `Run ${run} had already ${ended[outcome.run]}, but still held the lock on the cluster. The lock is released now.`
-    return { text: wrap(text, textColumns).join('\n'), json: { run, status: outcome.run }, ending: undefined }
+    return {
+      text: wrap(text, textColumns).join('\n'),
+      json: { run, status: outcome.run, ...behind },
+      ending: behind ? runError(result) : undefined,
+    }
   }
   const ending = runError(result)
   const data = sayDataInPlace(state)
   const unfinished = outcome.run === 'abandoned' ? unfinishedWork(state) : []
+  const steps = explainRunningSteps(running ?? { steps: [], unknown: [] })
+  const dropped = [...state.dropped.keys()]
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
     ...troubleNotes(state.plan),
     ...(data?.split('\n') ?? []),
     ...unfinished.map(work => work.state),
+    ...(dropped.length > 0
+      ? [`Left the run, because Mesos has marked ${dropped.length === 1 ? 'it' : 'them'} gone: ${listSome(dropped)}.`]
+      : []),
+    ...steps.state,
   ]
-  const next = outcome.run === 'finished' ? afterwards(run, state) : unfinished.map(work => work.next)
+  const next =
+    outcome.run === 'finished' ? afterwards(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
   const advice = next.length > 0 ? ['Try this:', ...points(next)] : []
   const text = ending ? '' : [...prose.flatMap(line => wrap(line, textColumns)), ...advice].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
-  return { text, json: { run, status: outcome.run, ...stop }, ending }
+  return {
+    text,
+    json: {
+      run,
+      status: outcome.run,
+      ...stop,
+      ...behind,
+      ...(dropped.length > 0 && { dropped }),
+      ...(running && { running }),
+    },
+    ending,
+  }
+}
+
+/** For a run whose lock was released without its journal. */
+export function formatLostRun(run: string, running: RunningSteps): string {
+  const { state, next } = explainRunningSteps(running)
+  return [
+    `The lock of run ${run} is released. Check the cluster:  dcosctl check`,
+    'See what the run has changed:  dcosctl backup diff latest',
+    ...state.flatMap(line => wrap(line, textColumns)),
+    ...(next.length > 0 ? ['Try this:', ...points(next)] : []),
+  ].join('\n')
 }
 
 const ended: { readonly [R in RunResult['outcome']['run']]: string } = {
@@ -134,6 +176,8 @@ export function runText({ run, state, startedAt, lastAt }: KnownRun, progress?: 
   if (progress !== undefined) lines.push(`${progress}.`)
   if (state.status.is === 'paused' || state.status.is === 'failed')
     lines.push(`Stopped at ${state.status.stop.part}: ${state.status.stop.reason}`)
+  if (state.status.is === 'finished')
+    lines.push(...(state.status.behind ?? []).map(({ node, saw }) => `Joined meanwhile: ${node} ${saw}.`))
   for (const stage of state.plan.stages) {
     lines.push('', stage.title, ...stage.parts.flatMap(part => partLines(part, state)))
   }
@@ -179,6 +223,7 @@ const mark = (is: string): string =>
     started: '>',
     'under-way': '>',
     stopped: '!',
+    dropped: '-',
     failed: '!',
     'in-doubt': '?',
     unwell: '!',

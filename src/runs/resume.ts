@@ -19,7 +19,8 @@ import type { PlanLock } from '../plan/types.ts'
 import { runName } from '../plan/values.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { World } from '../world/world.ts'
-import { drive, type RunFlags, type RunResult } from './drive.ts'
+import { type ExplainedRun, withAftermath } from './aftermath.ts'
+import { drive, type RunFlags } from './drive.ts'
 import { type KnownRun, readableRun } from './find-run.ts'
 import { listen } from './interruption.ts'
 import { refuseWhatOthersCanWrite } from './journal-owner.ts'
@@ -45,12 +46,12 @@ export async function resumeRun(
   known: KnownRun,
   said: readonly RunEvent[],
   flags: RunFlags,
-): Promise<RunResult> {
+): Promise<ExplainedRun> {
   return continueRun(world, known, flags, { ...resuming, said })
 }
 
 /** For a run whose folder was copied from another workstation. @throws as `resumeRun` */
-export async function adoptRun(world: World, known: KnownRun, flags: RunFlags): Promise<RunResult> {
+export async function adoptRun(world: World, known: KnownRun, flags: RunFlags): Promise<ExplainedRun> {
   return continueRun(world, known, flags, { ...resuming, how: 'adopt' })
 }
 
@@ -60,7 +61,7 @@ export async function abandonRun(
   named: string | undefined,
   reason: string,
   flags: RunFlags = {},
-): Promise<RunResult> {
+): Promise<ExplainedRun> {
   const known = await readableRun(world.file.cluster.name, named)
   let why = reason
   return continueRun(world, known, flags, {
@@ -79,7 +80,7 @@ async function continueRun(
   { run, folder, state: known }: KnownRun,
   flags: RunFlags,
   { how, said, journal: open, goOn }: Way,
-): Promise<RunResult> {
+): Promise<ExplainedRun> {
   await refuseWhatOthersCanWrite(folder)
   const state = checked(known)
   const { plan } = state
@@ -126,7 +127,10 @@ async function continueRun(
     }
     return { run, outcome, state: now, onlyReleased: true }
   }
-  return drive(world, journal, session, taken, flags, interruption, ports => goOn(now, ports))
+  return withAftermath(
+    world,
+    await drive(world, journal, session, taken, flags, interruption, ports => goOn(now, ports)),
+  )
 }
 
 /** For a run that has ended. */

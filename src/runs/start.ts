@@ -14,7 +14,8 @@ import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
 import type { World } from '../world/world.ts'
 import type { Session } from '../zookeeper/session/session.ts'
-import { drive, hasBegun, type RunFlags, type RunResult } from './drive.ts'
+import { type ExplainedRun, withAftermath } from './aftermath.ts'
+import { drive, hasBegun, type RunFlags } from './drive.ts'
 import { listen } from './interruption.ts'
 import { releasingLeftovers } from './own-leftovers.ts'
 
@@ -46,7 +47,7 @@ function refuseUnreadable(plan: DcosPlan): void {
 }
 
 /** @throws Claimed, Busy, DcosctlError; then nothing has changed */
-export async function startRun(world: World, plan: DcosPlan, flags: RunFlags): Promise<RunResult> {
+export async function startRun(world: World, plan: DcosPlan, flags: RunFlags): Promise<ExplainedRun> {
   refuseUnreadable(plan)
   const run = newRunName(new Date(), randomBytes(2).toString('hex'))
   const folder = runFolder(runsFolder(process.env, world.file.cluster.name), run)
@@ -62,7 +63,10 @@ export async function startRun(world: World, plan: DcosPlan, flags: RunFlags): P
     throw error
   }
   try {
-    return await drive(world, journal, both.session, both.lock, flags, interruption, ports => execute(plan, run, ports))
+    const result = await drive(world, journal, both.session, both.lock, flags, interruption, ports =>
+      execute(plan, run, ports),
+    )
+    return await withAftermath(world, result)
   } catch (error) {
     if (!(error instanceof JournalUnwritable)) throw error
     const begun = await hasBegun(journal)

@@ -13,7 +13,7 @@ import {
 } from './errors.ts'
 import type { Host } from './host.ts'
 import { outputOf } from './output-of.ts'
-import { type StepName, stepPaths } from './step-name.ts'
+import { nodeBase, type StepName, stepPaths } from './step-name.ts'
 import {
   followScript,
   otherRunningStepScript,
@@ -49,6 +49,12 @@ export interface FollowStepOptions {
   say(line: string): void
   /** Called with the reason each time the node can't be reached. */
   unreachable?(why: string): void
+  /**
+   * Called each time the node has nothing new. What it throws ends the following.
+   * @param totalSeconds since the last output
+   * @param followedSeconds how much of that this call has waited
+   */
+  silent?(totalSeconds: number, followedSeconds: number): void
   readonly signal?: AbortSignal
   /** Milliseconds without contact until it gives up. A step that reboots needs minutes. */
   readonly giveUpAfter: number
@@ -88,6 +94,10 @@ export async function otherRunningStep(host: Host, name: StepName): Promise<Runn
   const { base, unit } = stepPaths(name)
   return await answered(host, otherRunningStepScript, [base, unit], 'asking for a step at work', readRunningStep)
 }
+
+/** Finds the step that the node runs, of any run. Changes nothing. */
+export const findRunningStep = (host: Host): Promise<RunningStep | undefined> =>
+  answered(host, otherRunningStepScript, [nodeBase, ''], 'asking for a step at work', readRunningStep)
 
 /**
  * Starts a step, or finds it if it was already started.
@@ -135,6 +145,7 @@ export async function followStep(
   const lines = lineSayer(following.say)
   let offset = 0
   let touched = performance.now()
+  let heardAt = touched
   let pause = retryAfter
   for (;;) {
     try {
@@ -146,6 +157,11 @@ export async function followStep(
       const chunk = Buffer.from(rest, 'base64')
       offset += chunk.length
       lines.take(chunk)
+      if (chunk.length > 0) heardAt = touched
+      else if (step.state === 'running') {
+        const followedSeconds = (touched - heardAt) / 1000
+        following.silent?.(Math.max(followedSeconds, step.silentSeconds ?? 0), followedSeconds)
+      }
       if (step.state === 'running') continue
       if ('outputBytes' in step && offset < step.outputBytes && chunk.length) continue
       return { ...step, tail: lines.end() }

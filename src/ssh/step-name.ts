@@ -1,5 +1,6 @@
 // Names the folder and the unit of a step on its node.
 import { Failed } from '../base/errors.ts'
+import { nodeBase } from '../base/node-base.ts'
 
 export interface StepName {
   readonly run: string
@@ -9,8 +10,7 @@ export interface StepName {
   readonly base?: string
 }
 
-/** Only root can write there. */
-export const nodeBase = '/var/lib/dcosctl'
+export { nodeBase }
 
 /** systemd's limit for unit names (systemd.unit(5)). */
 const longestName = 255

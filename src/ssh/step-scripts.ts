@@ -32,12 +32,13 @@ look() {
   [ ! -f "$folder/started" ] || echo "started=$(cat "$folder/started")"
   [ ! -f "$folder/exit" ] || echo "exit=$(cat "$folder/exit")"
   [ ! -f "$folder/output" ] || echo "output=$(wc -c <"$folder/output")"
+  [ -f "$folder/exit" ] || ! printed=$(stat -c %Y "$folder/output" 2>/dev/null) || echo "silent=$(($(date +%s) - printed))"
   echo end=look
 }`
 
 /**
  * The file `last` names the step that was started last on this node. This prints it if it is
- * another step and still running. Transient units don't survive a reboot.
+ * another step and still running: with its start, the time now, and that of its last output. Transient units don't survive a reboot.
  */
 const asking = `${showing}
 otherAtWork() {
@@ -49,11 +50,11 @@ otherAtWork() {
     *) echo "$base/last names no step; remove it once no unit dcosctl-* is at work (systemctl list-units)" >&2; return 6;;
   esac
   [ "$lastUnit" != "$unit" ] || return 0
+  [ ! -f "$base/$place/exit" ] || return 0
   showUnit "$lastUnit" || return
   case $shown in *ActiveState=inactive* | *ActiveState=failed* | *SubState=exited*) return 0;; esac
-  [ ! -f "$base/$place/exit" ] || return 0
   [ ! -f "$base/$place/started" ] || read -r boot invocation by since <"$base/$place/started" || :
-  echo "busy=$lastUnit $place $since"
+  echo "busy=$lastUnit $place $since $(date +%s) $(stat -c %Y "$base/$place/output" 2>/dev/null)"
 }`
 
 /** Sets `$seen` and `$by`: the highest fencing token that was here, and its run. */

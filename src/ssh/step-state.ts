@@ -10,6 +10,8 @@ export type StepState =
       readonly state: 'running'
       readonly since: number | undefined
       readonly outputBytes: number
+      /** Since its last output, by the node's clock. */
+      readonly silentSeconds?: number
     }
   | { readonly state: 'ended'; readonly exit: number; readonly outputBytes: number }
   /** It started and did not end properly. Look at the node to see what it did. */
@@ -23,6 +25,9 @@ export interface RunningStep {
   readonly unit: string
   /** In seconds since 1970, by the node's clock. Unknown for a moment after the start. */
   readonly since: number | undefined
+  readonly ageSeconds?: number
+  /** Since its last output. */
+  readonly silentSeconds?: number
 }
 
 export interface StepAnswer {
@@ -63,12 +68,21 @@ export function readStepAnswer(printed: string): StepAnswer {
 /** Undefined if no other step is named. @throws Error for a name that is not ours */
 export function readRunningStep(printed: string): RunningStep | undefined {
   if (!printed.startsWith('busy=')) return undefined
-  const named = /^busy=(?<unit>dcosctl-[\w.-]+) (?<run>[^\s/]+)\/(?<part>[^\s/]+) (?<since>\d{0,11})\n$/.exec(
-    printed,
-  )?.groups
+  const named =
+    /^busy=(?<unit>dcosctl-[\w.-]+) (?<run>[^\s/]+)\/(?<part>[^\s/]+) (?<since>\d{0,11})(?: (?<now>\d{1,11}) (?<printedAt>\d{0,11}))?\n$/.exec(
+      printed,
+    )?.groups
   if (!named) throw new Failed(`the step at work reads ${JSON.stringify(printed)}, which names none`)
-  const { unit = '', run = '', part = '', since = '' } = named
-  return { unit, run: unescapeName(run), part: unescapeName(part), since: since ? Number(since) : undefined }
+  const { unit = '', run = '', part = '', since = '', now, printedAt } = named
+  const ago = (time: string) => Math.max(0, Number(now) - Number(time))
+  return {
+    unit,
+    run: unescapeName(run),
+    part: unescapeName(part),
+    since: since ? Number(since) : undefined,
+    ...(now && since && { ageSeconds: ago(since) }),
+    ...(now && printedAt && { silentSeconds: ago(printedAt) }),
+  }
 }
 
 function stateOf(said: ReadonlyMap<string, string>): StepState {
@@ -95,7 +109,9 @@ function stateOf(said: ReadonlyMap<string, string>): StepState {
   const now = said.get('InvocationID')
   if (now && invocation !== 'none' && now !== invocation)
     return lost('its unit was started a second time by somebody else')
-  return { state: 'running', since: Number(since), outputBytes }
+  // Negative if the node's clock was set back.
+  const silentSeconds = Number(said.get('silent'))
+  return { state: 'running', since: Number(since), outputBytes, ...(silentSeconds > 0 && { silentSeconds }) }
 }
 
 function number(said: ReadonlyMap<string, string>, key: string): number | undefined {

@@ -1,4 +1,4 @@
-// Finds out whether an unreachable agent can still come back.
+// Finds out whether an unreachable or disconnected agent can still come back.
 
 import { because } from '../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
@@ -20,9 +20,12 @@ export type AgentFate =
 export async function agentFate(world: World, id: string, host: AgentHost | null): Promise<AgentFate> {
   const { agents, unreachable, gone } = await registryOf(await leadingMesos(world))
   const registered = agents.find(agent => agent.id === id)
-  if (registered) return { is: 'alive', why: `it is registered (${registered.hostname})` }
+  // Mesos keeps an agent that has lost its connection for minutes, and for ten more after each change of leader.
+  const isDisconnected =
+    registered && (await readAgents(world)).agents.some(agent => agent.id === id && agent.standing === 'not active')
+  if (registered && !isDisconnected) return { is: 'alive', why: `it is registered (${registered.hostname})` }
   if (gone.some(agent => agent.id === id)) return { is: 'marked-gone' }
-  if (!unreachable.some(agent => agent.id === id)) return { is: 'unknown-to-mesos' }
+  if (!registered && !unreachable.some(agent => agent.id === id)) return { is: 'unknown-to-mesos' }
   const seen = await mapParallel(host ? [host] : await inactiveHosts(world), nodesAtOnce, each => idOnDisk(world, each))
   const owner = seen.find(disk => 'id' in disk && disk.id === id)
   if (owner) return { is: 'alive', why: `${owner.node} still has this id on its disk` }

@@ -31,9 +31,18 @@ export async function askNode(world: Pick<World, 'hosts' | 'atLogin'>, name: Nod
   const known = usesAnswersAgain(world) && world.atLogin?.get(name)
   if (known && performance.now() - known.at < loginGoodFor) return known.status
   const ran = await host.run(nodeScript, { purpose: 'reading its state', as: 'root', within: scriptWithin })
-  if (ran.exit === 0) return readNode(ran.stdout)
-  throw refused(`Can't find out the state of ${name}: ${failureOf(ran)}.`)
+  if (ran.exit !== 0) throw refused(`Can't find out the state of ${name}: ${failureOf(ran)}.`)
+  const status = readNode(ran.stdout)
+  if (status.hasOpenStep) openSteps.set(world.hosts, new Set(openSteps.get(world.hosts)).add(name))
+  return status
 }
+
+const openSteps = new WeakMap<World['hosts'], ReadonlySet<NodeName>>()
+
+/** The nodes that have ever told `askNode` of a step without a result. */
+export const nodesWithOpenStep = ({ hosts }: Pick<World, 'hosts'>): readonly NodeName[] => [
+  ...(openSteps.get(hosts) ?? []),
+]
 
 /** Undefined where the node can't be asked. */
 export const versionOn = (world: Pick<World, 'hosts'>, name: NodeName): Promise<string | undefined> =>

@@ -1,4 +1,5 @@
 // Downloads the node upgrade script on a node, and compares it with the plan.
+import { withoutCredentials } from '../base/without-credentials.ts'
 import type { UpgradeScript } from '../plan/actions.ts'
 import { quote } from '../ssh/quote.ts'
 
@@ -9,7 +10,11 @@ export const downloadedScript = '"$folder/dcos_node_upgrade.sh"'
  * known, nobody may fill the disk (blocks of 512 bytes).
  */
 export const downloadScript = ({ url, sha256 }: UpgradeScript): string => `
-(ulimit -f 32768 && exec curl -fsSL --retry 5 --retry-delay 2 --max-time 300 -o ${downloadedScript} ${quote(url)}) || exit
+(ulimit -f 32768 && exec curl -fsSL --retry 5 --retry-delay 2 --max-time 300 -o ${downloadedScript} ${quote(url)}) || {
+  code=$?
+  echo ${quote(`can't download ${withoutCredentials(url)}`)}
+  exit $code
+}
 printf '%s  %s\\n' ${quote(sha256)} ${downloadedScript} | sha256sum -c --status - || {
   echo 'the script is not the one that the plan pinned'
   exit 1

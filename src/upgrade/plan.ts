@@ -5,6 +5,7 @@ import { rehearseUpgrade } from '../../runbooks/rehearse-upgrade.ts'
 import { upgrade } from '../../runbooks/upgrade.ts'
 import { withSignatureNote } from '../backup/signature-notes.ts'
 import { because, DcosctlError, refused, wrongUsage } from '../base/errors.ts'
+import { withoutCredentials } from '../base/without-credentials.ts'
 import type { Facts } from '../cluster/facts.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { compareNames } from '../cluster/ranks.ts'
@@ -97,7 +98,7 @@ async function readScript(world: World, node: string, url: string, to: string | 
     throw new DcosctlError('REFUSED', {
       what: `${node} can't download the upgrade script: ${because(error)}.`,
       state: 'Nothing was changed.',
-      next: [`try it on a node:  curl -fsI ${url}`],
+      next: [`try it on a node:  curl -fsI ${withoutCredentials(url)}`],
       cause: error,
     })
   }

@@ -1,14 +1,17 @@
 // A long script on a node: begun once, found again, and followed to its end through dropped connections.
 
 import { because } from '../base/errors.ts'
-import { InDoubt } from '../engine/errors.ts'
+import { seconds } from '../config/time-limits.ts'
+import { InDoubt, StillRunning } from '../engine/errors.ts'
 import type { StepContext } from '../engine/ports.ts'
+import { sayRoughly } from '../output/durations.ts'
 import type { NodeName } from '../plan/types.ts'
 import { describeRunningStep, Fenced, ScriptFailed, StepBusy } from '../ssh/errors.ts'
 import type { Host } from '../ssh/host.ts'
 import { type EndedStep, followStep, lookAtStep, otherRunningStep, startStep } from '../ssh/node-step.ts'
 import { escapeName, nodeBase, partOfTry, type StepName } from '../ssh/step-name.ts'
 import type { RunningStep, StepState } from '../ssh/step-state.ts'
+import { adviceOnRunningStep } from './step-advice.ts'
 import { bootstrapName, type World } from './world.ts'
 
 /** Milliseconds without reaching the node after which following pauses the run; the node goes on by itself. */
@@ -46,7 +49,7 @@ interface NodeScript {
  * Begins the script, or finds it again, and follows it to its end.
  * @throws InDoubt while nobody can say what became of it: it may be at work, so that this is no failed try, after which another one would begin;
  * and while the script of another try or run is at work on the node, beside which none is started
- * @throws Fenced; ScriptFailed if the node could not start it, for example because its disk is full
+ * @throws StillRunning if it has been silent for too long; Fenced; ScriptFailed if the node could not start it, for example because its disk is full
  */
 export async function scriptEnd(
   world: World,
@@ -60,13 +63,30 @@ export async function scriptEnd(
     const { start } = await startStep(await reach(), { ...name, script, token })
     say(start === 'begun' ? 'the script is running' : 'the script is still running')
     const unreachable = (why: string) => say(`lost the connection to ${node}; the script keeps running there: ${why}`)
-    return await followStep(reach, name, { say, signal, unreachable, giveUpAfter })
+    const silent = watchSilence(world, node, says, name, say)
+    return await followStep(reach, name, { say, signal, unreachable, silent, giveUpAfter })
   } catch (error) {
-    if (error instanceof Fenced || signal.aborted) throw error
+    if (error instanceof Fenced || error instanceof StillRunning || signal.aborted) throw error
     if (error instanceof StepBusy) throw new InDoubt(beside(node, error.atWork), { cause: error })
     if (error instanceof ScriptFailed && !(await hasStarted(await reach(), name))) throw error
     const what = `${node} can't be reached, and its ${says} may still be running there: ${because(error)}`
     throw new InDoubt(`${what}. \`dcosctl run resume\` checks again`, { cause: error })
+  }
+}
+
+/** Says each minute how long the script has been silent, and gives up at the limit. After a resume it waits that long again. */
+function watchSilence({ file }: World, node: NodeName, says: string, name: StepName, say: StepContext['say']) {
+  const limitSeconds = seconds(file.patience.silence)
+  let saidMinutes = 0
+  return (totalSeconds: number, followedSeconds: number): void => {
+    const silence = `has printed nothing for ${sayRoughly(totalSeconds)}`
+    if (followedSeconds >= limitSeconds) {
+      const step = { ...name, node }
+      throw new StillRunning(`the ${says} on ${node} ${silence}. It keeps running there`, adviceOnRunningStep(step))
+    }
+    const minutes = Math.floor(totalSeconds / 60)
+    if (minutes > 0 && minutes !== saidMinutes) say(`the ${says} ${silence}`)
+    saidMinutes = minutes
   }
 }
 

@@ -168,13 +168,27 @@ describe('agent forget', () => {
     await expect(planForget(fake.world, oldId, {})).rejects.toThrow('runs Mesos 1.4.4, and that needs 1.5 or newer')
   })
 
-  test.each(['registered', 'registered, but not active'])('is refused for an agent that is %s', async how => {
+  test('an agent that is registered, but not active, and whose host is silent, needs the risk accepted', async () => {
+    const fake = wiped()
+    fake.agent('a3').active = false
+    fake.node('a3').reachable = false
+
+    await expect(planForget(fake.world, '68f22737-S2', {})).rejects.toThrow(
+      'a3 (68f22737-S2) has lost its connection to Mesos. It may still run tasks',
+    )
+    expect((await planForget(fake.world, '68f22737-S2', accepted)).accepted).toHaveLength(1)
+  })
+
+  test.each([
+    ['registered', 'it is registered (127.0.0.23)'],
+    ['registered, but not active', 'a3 still has this id on its disk'],
+  ])('is refused for an agent that is %s', async (how, reason) => {
     const fake = wiped()
     fake.agent('a3').active = how === 'registered'
 
     await expect(planForget(fake.world, '68f22737-S2', accepted)).rejects.toMatchObject({
       code: 'REFUSED',
-      message: expect.stringContaining('it is registered (127.0.0.23). Mesos would kill its tasks'),
+      message: expect.stringContaining(`${reason}. Mesos would kill its tasks`),
     })
   })
 

@@ -228,6 +228,21 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'damaged',
     'backup list',
   ],
+  'step-running': [
+    {
+      ...zookeeperOfM2({ is: 'stopped' }),
+      steps: [
+        { node: 'm2', run: 'r1', part: 'masters/m2/upgrade', unit: 'u', since: 1, ageSeconds: 900, silentSeconds: 600 },
+      ],
+    },
+    'masters/m2/upgrade of run r1 still runs on m2 after 15 min, and has printed nothing for 10 min',
+    'systemctl stop dcosctl-r1-masters_2fm2_2fupgrade.service',
+  ],
+  'agents-behind': [
+    { behind: [{ node: 'a4', version: '2.0.6', ofMasters: '2.1.1' }] },
+    'a4 runs DC/OS 2.0.6, and the masters 2.1.1',
+    'dcosctl upgrade',
+  ],
   'schedule-broken': [
     { nightly: { value: { cron: '', problems: ['no cron runs'] } } },
     'no cron runs',

@@ -198,6 +198,7 @@ const checks: { readonly [A in Check['ask']]: Extract<Check, { ask: A }> } = {
   'others-can-fill': { ask: 'others-can-fill', node: 'm1', others: ['m2'] },
   'member-is-filled': { ask: 'member-is-filled', node: 'm1', others: ['m2'] },
   'service-answers': { ask: 'service-answers', node: 'm1', service: 'marathon', answers: true },
+  'no-running-step': { ask: 'no-running-step', except: 'a1' },
   'marathon-answers': { ask: 'marathon-answers' },
 }
 

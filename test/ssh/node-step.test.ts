@@ -162,7 +162,14 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
     test('none is begun, and it is said which is at work since when', async () => {
       await atWork()
       const { unit } = stepPaths(name())
-      const said = { run: name().run, part: name().part, unit, since: expect.any(Number) }
+      const said = {
+        run: name().run,
+        part: name().part,
+        unit,
+        since: expect.any(Number),
+        ageSeconds: expect.any(Number),
+        silentSeconds: expect.any(Number),
+      }
 
       expect(await otherRunningStep(m1, next())).toEqual(said)
       expect(await otherRunningStep(m1, name())).toBeUndefined()

@@ -4,6 +4,7 @@ import type { NodeEvidence, UnitEvidence } from '../../dcos/node-evidence.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { LastBackup } from '../../schedule/nightly/record.ts'
 import { type Answer, type Cause, type ClusterAnswers, knownNow, type Symptom } from '../cluster-status.ts'
+import type { Leftovers } from '../leftovers.ts'
 
 /** `ahead`: by how many seconds its clock is ahead of ours, at least and at most. */
 export type LookedAt = NodeEvidence & { readonly ahead?: readonly [number, number] }
@@ -13,6 +14,10 @@ export interface ClusterEvidence extends ClusterAnswers {
   readonly nodes: ReadonlyMap<NodeName, Answer<LookedAt>>
   /** The run that holds the lock, in a sentence, and what to do about it. */
   readonly run: Pick<Cause, 'says' | 'next'> | undefined
+  /** Its name. */
+  readonly lockedBy?: string | undefined
+  readonly steps?: Leftovers['steps']
+  readonly behind?: Leftovers['behind'] | undefined
   readonly here: {
     readonly host: string
     /** The schedule of backups in the cluster file. */

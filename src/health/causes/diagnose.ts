@@ -4,6 +4,7 @@ import type { Answer, Cause, Symptom } from '../cluster-status.ts'
 import { appCauses, lossCauses } from './apps.ts'
 import type { CauseRow, ClusterEvidence } from './cause.ts'
 import { hostCauses } from './hosts.ts'
+import { agentsBehind, stepRunning } from './leftovers.ts'
 import { serviceCauses } from './services.ts'
 import { followingFrom, symptomsOf } from './symptoms.ts'
 import { backupCauses, halfUpgraded } from './upkeep.ts'
@@ -37,17 +38,19 @@ export const unexplained: CauseRow = {
 }
 
 const withoutRun = [
+  stepRunning,
   ...hostCauses,
   ...serviceCauses,
   noAnswerYet,
   unexplained,
   halfUpgraded,
+  agentsBehind,
   ...lossCauses,
   ...appCauses,
 ]
 
 /** A run stops services on purpose: nobody may be told to start them. */
-const besideRun = [run, ...hostCauses, noAnswerYet]
+const besideRun = [run, stepRunning, ...hostCauses, noAnswerYet]
 
 export const causeIds: ReadonlySet<string> = new Set([...besideRun, ...withoutRun, ...backupCauses].map(({ id }) => id))
 

@@ -4,7 +4,8 @@ import { because } from '../../base/errors.ts'
 import type { Ask } from '../../checks/checker.ts'
 import { failureOf } from '../../ssh/errors.ts'
 import { askNode } from '../../survey/node.ts'
-import type { World } from '../../world/world.ts'
+import { objectToRunningSteps } from '../../survey/running-steps.ts'
+import { masterNames, type World } from '../../world/world.ts'
 import { swapTargetOn } from './places.ts'
 
 /** `$1` the root, `$2` the unit. */
@@ -15,7 +16,11 @@ systemctl cat "$2" >/dev/null 2>&1 || { echo "it has no $2" >&2; exit 4; }
 df -Pk "$1" | awk 'NR == 2 { print $4 }'`
 
 export const readyForSwap: Ask<'ready-for-swap'> = async ({ what, masters, version, room }, world) => {
-  const found = await Promise.all(masters.map(node => troubleOn(world, node, what, version, room)))
+  const [steps, ...found] = await Promise.all([
+    objectToRunningSteps(world, masterNames(world), 'pass'),
+    ...masters.map(node => troubleOn(world, node, what, version, room)),
+  ])
+  if (steps) return steps
   const trouble = found.flatMap((one, at) => (one === undefined ? [] : [`${masters[at]}: ${one}`]))
   const wanted = `DC/OS ${version} and ${room} KiB free on each`
   if (trouble.length === 0) return { well: true, saw: `${masters.length} of ${masters.length} masters`, wanted }

@@ -1,10 +1,10 @@
 # All JSON for programs. `npm run json-schema` adds to it; nothing that was released is ever removed.
 --progress jsonl:
   .: <event brought-back> | <event gate-asked> | <event gate-passed> | <event gate-unwell> | <event held> | <event
-    lane-finished> | <event lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event
-    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
-    run-resumed> | <event run-started> | <event said> | <event soaked> | <event step-failed> | <event step-finished> |
-    <event step-started> | <event stopping> | <event waiting>
+    lane-finished> | <event lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event
+    released> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
+    run-paused> | <event run-resumed> | <event run-started> | <event said> | <event soaked> | <event step-failed> |
+    <event step-finished> | <event step-started> | <event stopping> | <event waiting>
 <action activate-agent>:
   .: object
   .do: '"activate-agent"'
@@ -509,6 +509,10 @@
 <check no-deployments>:
   .: object
   .ask: '"no-deployments"'
+<check no-running-step>:
+  .: object
+  .ask: '"no-running-step"'
+  .except: string
 <check node-is-well>:
   .: object
   .ask: '"node-is-well"'
@@ -711,6 +715,13 @@
   .rolling: string
   .run: string
   .stop: <stop>
+<event node-dropped>:
+  .: object
+  .at: string
+  .event: '"node-dropped"'
+  .id: string
+  .node: string
+  .run: string
 <event overridden>:
   .: object
   .at: string
@@ -751,6 +762,10 @@
 <event run-finished>:
   .: object
   .at: string
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
   .event: '"run-finished"'
   .run: string
 <event run-paused>:
@@ -829,9 +844,9 @@
   .check: <check agent-joined> | <check agent-registered> | <check agent-standing> | <check agents-registered> | <check
     all-serving> | <check apps-no-worse> | <check apps-settled> | <check as-before> | <check attributes-kept> | <check
     backup-fresh> | <check databases-healthy> | <check gets-traffic> | <check hosts-ready> | <check marathon-answers> |
-    <check member-is-filled> | <check members-ready> | <check no-deployments> | <check node-is-well> | <check
-    one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> | <check
-    others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check
+    <check member-is-filled> | <check members-ready> | <check no-deployments> | <check no-running-step> | <check
+    node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> |
+    <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check
     restored-data-serves> | <check script-reachable> | <check service-answers> | <check store-writable> | <check
     subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
@@ -1034,24 +1049,90 @@
   .title: string
 <stop>:
   .: object
+  .absent: array
+  .absent[]: object
+  .absent[].id: string
+  .absent[].node: string
   .canRepair: boolean
   .part: string
   .reason: string
   .remedy: string
+  .stillRuns: array
+  .stillRuns[]: string
   .why: '"budget" | "claim-lost" | "gate" | "in-doubt" | "interrupted" | "step"'
 agent forget:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 apps apply:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 apps cancel:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 apps diff:
@@ -1086,12 +1167,52 @@ apps lint:
   .why: string
 apps rollback:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 backup:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 backup copy:
@@ -1216,13 +1337,23 @@ backup notify:
   .deliveries[].trouble: string
 backup prune:
   .: object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
   .copies: array
   .copies[]: object
+  .copies[].behind: array
+  .copies[].behind[]: object
+  .copies[].behind[].node: string
+  .copies[].behind[].saw: string
   .copies[].decisions: array
   .copies[].decisions[]: object
   .copies[].decisions[].backup: string
   .copies[].decisions[].because: string
   .copies[].decisions[].isKept: boolean
+  .copies[].dropped: array
+  .copies[].dropped[]: string
   .copies[].error: object
   .copies[].error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
     "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
@@ -1240,6 +1371,20 @@ backup prune:
   .copies[].name: string
   .copies[].plan: <plan>
   .copies[].run: string
+  .copies[].running: object
+  .copies[].running.steps: array
+  .copies[].running.steps[]: object
+  .copies[].running.steps[].ageSeconds: number
+  .copies[].running.steps[].node: string
+  .copies[].running.steps[].part: string
+  .copies[].running.steps[].run: string
+  .copies[].running.steps[].silentSeconds: number
+  .copies[].running.steps[].since: number
+  .copies[].running.steps[].unit: string
+  .copies[].running.unknown: array
+  .copies[].running.unknown[]: object
+  .copies[].running.unknown[].node: string
+  .copies[].running.unknown[].reason: string
   .copies[].status: '"abandoned" | "failed" | "finished" | "paused"'
   .copies[].stop: <stop>
   .decisions: array
@@ -1247,6 +1392,8 @@ backup prune:
   .decisions[].backup: string
   .decisions[].because: string
   .decisions[].isKept: boolean
+  .dropped: array
+  .dropped[]: string
   .fates: array
   .fates[]: object
   .fates[].backup: string
@@ -1254,11 +1401,45 @@ backup prune:
   .fates[].isKept: boolean
   .plan: <plan>
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 backup remove:
   .: object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 backup schedule:
@@ -1342,7 +1523,27 @@ backup show:
 backup sign:
   .: <plan> | object
   .backup: string
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .signed: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
@@ -1614,6 +1815,10 @@ completion:
   .script: string
 disk:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
   .cluster: object
   .cluster.id: string
   .cluster.name: string
@@ -1634,6 +1839,8 @@ disk:
   .disks[].uses[]: object
   .disks[].uses[].bytes: null | number
   .disks[].uses[].what: string
+  .dropped: array
+  .dropped[]: string
   .error: object
   .error.code: '"BUG" | "CHECK_FAILED" | "FAILED" | "INTERRUPTED" | "LOCKED" | "PAUSED_BUDGET" | "PAUSED_DOUBT" |
     "PAUSED_GATE" | "PAUSED_LOCK" | "PAUSED_STEP" | "REFUSED" | "SKIPPED" | "USAGE"'
@@ -1650,6 +1857,20 @@ disk:
   .hasHistory: boolean
   .noAgents: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .stages: array
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
@@ -1666,7 +1887,27 @@ error:
   .error.what: string
 frameworks cleanup:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 frameworks list:
@@ -1707,7 +1948,13 @@ frameworks list:
   .unreadable[]: string
 frameworks upgrade:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
   .dcos: null | string
+  .dropped: array
+  .dropped[]: string
   .packages: array
   .packages[]: object
   .packages[].app: string
@@ -1724,6 +1971,20 @@ frameworks upgrade:
   .packages[].upgradesTo[]: string
   .packages[].version: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 init:
@@ -1896,12 +2157,52 @@ last-backup.json:
   .version: number
 node activate:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 node drain:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 node exec:
@@ -1954,12 +2255,52 @@ node logs:
   .failed[]: string
 node reinstall:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 node restart:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 node trust:
@@ -1970,25 +2311,86 @@ node trust:
   .saved.fingerprint: string
 restore:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 run abandon:
   .: object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .reason: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused" | "released"'
   .stop: <stop>
 run adopt:
   .: object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 run hold:
   .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
-    lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event resolved> | <event
-    run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event run-resumed> | <event
-    run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event step-started>
+    lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
+    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
+    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
+    step-started>
 run list:
   .: object
   .cluster: object
@@ -2027,29 +2429,51 @@ run log:
   .records[]: object
   .records[].at: string
   .records[].event: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event
-    lane-finished> | <event lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event
-    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
-    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
-    step-started>
+    lane-finished> | <event lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event
+    released> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
+    run-paused> | <event run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event
+    step-finished> | <event step-started>
   .records[].seq: number
   .run: string
 run release:
   .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
-    lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event resolved> | <event
-    run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event run-resumed> | <event
-    run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event step-started>
+    lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
+    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
+    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
+    step-started>
 run report:
   .: object
   .file: string
   .run: string
 run resolve:
   .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
-    lane-started> | <event lane-stopped> | <event overridden> | <event released> | <event resolved> | <event
-    run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event run-resumed> | <event
-    run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event step-started>
+    lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
+    resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
+    run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
+    step-started>
 run resume:
   .: object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 run show:
@@ -2088,11 +2512,15 @@ run show:
   .rollings.*.lanes: object
   .rollings.*.lanes.*: object
   .rollings.*.lanes.*.because: string
-  .rollings.*.lanes.*.is: '"finished" | "stopped" | "under-way" | "waiting"'
+  .rollings.*.lanes.*.is: '"dropped" | "finished" | "stopped" | "under-way" | "waiting"'
   .rollings.*.lanes.*.stop: <stop>
   .run: string
   .startedAt: string
   .status: object
+  .status.behind: array
+  .status.behind[]: object
+  .status.behind[].node: string
+  .status.behind[].saw: string
   .status.by: string
   .status.is: '"abandoned" | "failed" | "finished" | "paused" | "running"'
   .status.reason: string
@@ -2468,6 +2896,12 @@ support:
   .file: string
 upgrade:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .problems: array
   .problems[]: object
   .problems[].node: null | string
@@ -2475,16 +2909,70 @@ upgrade:
   .problems[].remedy: null | string
   .problems[].says: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 upgrade finish:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
 upgrade prepare:
   .: <plan> | object
+  .behind: array
+  .behind[]: object
+  .behind[].node: string
+  .behind[].saw: string
+  .dropped: array
+  .dropped[]: string
   .run: string
+  .running: object
+  .running.steps: array
+  .running.steps[]: object
+  .running.steps[].ageSeconds: number
+  .running.steps[].node: string
+  .running.steps[].part: string
+  .running.steps[].run: string
+  .running.steps[].silentSeconds: number
+  .running.steps[].since: number
+  .running.steps[].unit: string
+  .running.unknown: array
+  .running.unknown[]: object
+  .running.unknown[].node: string
+  .running.unknown[].reason: string
   .scriptUrl: null | string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>

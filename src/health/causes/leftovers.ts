@@ -1,0 +1,39 @@
+// What runs have left on nodes.
+import { listSome } from '../../cluster/list-some.ts'
+import { formatRunningStep, minSilentSeconds } from '../../survey/running-steps.ts'
+import { adviceOnRunningStep } from '../../world/step-advice.ts'
+import type { CauseRow } from './cause.ts'
+
+export const stepRunning: CauseRow = {
+  id: 'step-running',
+  find: ({ steps = [], lockedBy }) =>
+    steps
+      // A step that its own run follows is no news, unless it has fallen silent.
+      .filter(({ run, silentSeconds = 0 }) => run !== lockedBy || silentSeconds >= minSilentSeconds)
+      .map(step => ({
+        nodes: [step.node],
+        says: `The step ${formatRunningStep(step)}`,
+        next: adviceOnRunningStep(step),
+        // It may have stopped them, and nobody must start them beside it.
+        explains: (['zookeeper', 'mesos', 'marathon', 'agent'] as const).map(kind => `${kind}:${step.node}` as const),
+      })),
+}
+
+export const agentsBehind: CauseRow = {
+  id: 'agents-behind',
+  find: ({ behind = [] }) =>
+    [...Map.groupBy(behind, ({ version }) => version)].map(([version, agents]) => {
+      const nodes = agents.map(({ node }) => node)
+      const ofMasters = agents[0]?.ofMasters
+      const [has, runs] = nodes.length === 1 ? ['has', 'runs'] : ['have', 'run']
+      const differs =
+        version === ofMasters
+          ? `${has} another configuration than the masters`
+          : `${runs} DC/OS ${version}, and the masters ${ofMasters}`
+      return {
+        nodes,
+        says: `${listSome(nodes)} ${differs}`,
+        next: ['upgrade the nodes that are behind; all others are skipped:  dcosctl upgrade'],
+      }
+    }),
+}

@@ -1,0 +1,72 @@
+// Finds what runs have left on nodes, for `status`: steps that still run, and agents that are behind the masters.
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
+import type { NodeStatus } from '../dcos/node.ts'
+import { masterVersion } from '../mesos/master.ts'
+import type { NodeName } from '../plan/types.ts'
+import { discoverAgents, leadingMesos } from '../survey/mesos-leader.ts'
+import { askNode } from '../survey/node.ts'
+import { findRunningSteps, type StepOnNode } from '../survey/running-steps.ts'
+import { readWatchedAgents } from '../survey/watched-agents.ts'
+import { masterNames, type World } from '../world/world.ts'
+
+export interface Leftovers {
+  readonly steps: readonly StepOnNode[]
+  /** Agents with another version or configuration than all masters have. */
+  readonly behind: readonly { readonly node: NodeName; readonly version: string; readonly ofMasters: string }[]
+}
+
+interface Answered {
+  readonly node: NodeName
+  readonly status: NodeStatus
+}
+
+/** Nodes that don't answer are left out: other parts of `status` say so. */
+const askEach = async (world: World, nodes: readonly NodeName[]): Promise<readonly Answered[]> =>
+  (
+    await mapParallel(nodes, nodesAtOnce, node =>
+      askNode(world, node).then(
+        status => [{ node, status }],
+        () => [],
+      ),
+    )
+  ).flat()
+
+const stepsOn = async (world: World, nodes: readonly Answered[]): Promise<readonly StepOnNode[]> =>
+  (
+    await findRunningSteps(
+      world,
+      nodes.flatMap(({ node, status }) => (status.hasOpenStep ? [node] : [])),
+    )
+  ).steps
+
+/** By itself, so that a master that is silent does not hide the others. */
+export const findStepOn = async (world: World, master: NodeName): Promise<readonly StepOnNode[]> =>
+  stepsOn(world, await askEach(world, [master]))
+
+const maxAgents = 50
+
+/** Asks only agents that give a reason: a run on this host has noted them, or their Mesos is not that of the leader. */
+export async function findLeftoversOnAgents(world: World, inRun: readonly NodeName[]): Promise<Leftovers> {
+  const [listed, watched, mesos] = await Promise.all([
+    discoverAgents(world),
+    readWatchedAgents(world),
+    leadingMesos(world).then(masterVersion),
+  ])
+  const up = listed.filter(({ standing }) => standing !== 'not active')
+  const known = new Set(listed.map(({ name }) => name))
+  const odd = up.flatMap(({ name, version }) => (version !== undefined && version !== mesos ? [name] : []))
+  const chosen = [...new Set([...inRun, ...watched, ...odd])].filter(name => known.has(name)).slice(0, maxAgents)
+  if (chosen.length === 0) return { steps: [], behind: [] }
+  const [agents, masters] = await Promise.all([askEach(world, chosen), askEach(world, masterNames(world))])
+  return { steps: await stepsOn(world, agents), behind: findBehind(agents, masters) }
+}
+
+function findBehind(agents: readonly Answered[], masters: readonly Answered[]): Leftovers['behind'] {
+  const model = masters[0]?.status
+  const isSame = ({ status }: Answered) => status.version === model?.version && status.packages === model?.packages
+  const ofMasters = model?.version
+  if (ofMasters === undefined || !masters.every(isSame)) return []
+  return agents
+    .filter(agent => !isSame(agent) && !agent.status.brokenSwap)
+    .map(({ node, status }) => ({ node, version: status.version ?? 'an unknown version', ofMasters }))
+}

@@ -1,0 +1,84 @@
+// Finds out what a run that has paused or ended leaves for its operator.
+import { because } from '../base/errors.ts'
+import { visitPlan } from '../engine/plan-parts.ts'
+import type { RunState } from '../engine/state.ts'
+import type { NodeName } from '../plan/types.ts'
+import { discoverAgents } from '../survey/mesos-leader.ts'
+import { findRunningSteps, formatRunningStep, type RunningSteps } from '../survey/running-steps.ts'
+import { updateWatchedAgents } from '../survey/watched-agents.ts'
+import { adviceOnRunningStep } from '../world/step-advice.ts'
+import { masterNames, type World } from '../world/world.ts'
+import type { RunResult } from './drive.ts'
+import { findFrozenSettings } from './frozen-settings.ts'
+
+export interface Aftermath {
+  /** Of a pause: settings in which its plan and the cluster file differ, a sentence each. */
+  readonly frozen?: readonly string[]
+  /** Of an abandoned run. */
+  readonly running?: RunningSteps
+}
+
+export type ExplainedRun = RunResult & Aftermath
+
+export async function withAftermath(world: World, result: RunResult): Promise<ExplainedRun> {
+  const { state, outcome } = result
+  const isAgent = (node: NodeName) => world.nodes.get(node)?.role === 'agent'
+  if (state.status.is === 'finished') {
+    const done = [...state.rollings.values()].flatMap(({ lanes }) => [...lanes.keys()])
+    const add = (state.status.behind ?? []).map(({ node }) => node)
+    if (state.plan.madeFrom?.command === 'upgrade') await updateWatchedAgents(world, { add, remove: done })
+    return result
+  }
+  const unfinished = nodesWithUnfinishedStep(state).filter(node => world.nodes.has(node))
+  if (unfinished.some(isAgent)) await updateWatchedAgents(world, { add: unfinished.filter(isAgent) })
+  if (outcome.run === 'paused') return { ...result, frozen: findFrozenSettings(state, world.file) }
+  if (outcome.run !== 'abandoned' || unfinished.length === 0) return result
+  return { ...result, running: await findRunningSteps(world, unfinished) }
+}
+
+function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly NodeName[] {
+  const nodes = new Set<NodeName>()
+  visitPlan(plan, {
+    step({ id, action }) {
+      const is = steps.get(id)?.is
+      if (is !== 'not-started' && is !== 'finished' && 'node' in action) nodes.add(String(action.node))
+    },
+  })
+  return [...nodes].filter(node => !dropped.has(node))
+}
+
+/** Without its journal, nobody knows where a run has worked: so this asks every node. */
+export async function findStepsOfLostRun(world: World): Promise<RunningSteps> {
+  if (world.file.members) return { steps: [], unknown: [] }
+  const found = await discoverAgents(world).then(
+    agents => ({ agents: agents.map(({ name }) => name), unknown: [] }),
+    (error: unknown) => ({ agents: [], unknown: [{ node: 'the agents', reason: because(error) }] }),
+  )
+  const { steps, unknown } = await findRunningSteps(world, [...masterNames(world), ...found.agents])
+  await updateWatchedAgents(world, {
+    add: steps.flatMap(({ node }) => (masterNames(world).includes(node) ? [] : [node])),
+  })
+  return { steps, unknown: [...unknown, ...found.unknown] }
+}
+
+/** More would push the rest of the answer off the screen; `--json` has all. */
+const maxShown = 3
+
+export function explainRunningSteps({ steps, unknown }: RunningSteps): {
+  readonly state: readonly string[]
+  readonly next: readonly string[]
+} {
+  const hidden = Math.max(0, steps.length - maxShown) + Math.max(0, unknown.length - maxShown)
+  return {
+    state: [
+      ...steps
+        .slice(0, maxShown)
+        .map(step => `${formatRunningStep(step)}. Until it has ended, ${step.node} counts as down.`),
+      ...unknown
+        .slice(0, maxShown)
+        .map(({ node, reason }) => `A step may still run on ${node}: ${reason.replace(/\.?$/, '.')}`),
+      ...(hidden > 0 ? [`And ${hidden} more like that; --json lists them.`] : []),
+    ],
+    next: steps.slice(0, maxShown).flatMap(adviceOnRunningStep),
+  }
+}

@@ -1,0 +1,81 @@
+// Compares the settings that a run keeps in its plan with the cluster file as it is now.
+import { withoutCredentials } from '../base/without-credentials.ts'
+import { sayDuration } from '../config/duration.ts'
+import type { ClusterFile } from '../config/schema.ts'
+import { patienceOf, seconds } from '../config/time-limits.ts'
+import { visitPlan } from '../engine/plan-parts.ts'
+import type { RunState } from '../engine/state.ts'
+import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
+import { rollingsOf } from '../plan/estimate.ts'
+import type { CheckData } from '../plan/types.ts'
+import { scriptOf } from './membership.ts'
+
+type Setting = readonly [key: string, inRun: string | number, inFile: string | number]
+
+/** Returns a sentence for each setting that differs. */
+export function findFrozenSettings(state: RunState, file: ClusterFile): readonly string[] {
+  let plan: DcosPlan
+  try {
+    plan = parsePlan(state.plan)
+  } catch {
+    // `run resume` explains a plan that this version can't read.
+    return []
+  }
+  const format = (value: string | number) => withoutCredentials(String(value))
+  return [...ofScript(plan, file), ...ofAgents(plan, file), ...ofPatience(plan, file), ...ofBackup(plan, state, file)]
+    .filter(([, inRun, inFile]) => inRun !== inFile)
+    .map(([key, inRun, inFile]) => `The run uses ${format(inRun)} as ${key}; the cluster file has ${format(inFile)}.`)
+}
+
+function ofScript(plan: DcosPlan, { upgrade }: ClusterFile): readonly Setting[] {
+  const script = scriptOf(plan)
+  return script && upgrade.scriptUrl !== undefined ? [['upgrade.scriptUrl', script.url, upgrade.scriptUrl]] : []
+}
+
+function ofAgents(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): readonly Setting[] {
+  const rolling = rollingsOf(plan).find(({ order }) => order === 'as-listed')
+  if (!rolling) return []
+  return [
+    ['upgrade.agents.atMost', rolling.atMost, agents.atMost],
+    ['upgrade.agents.canaries', rolling.canaries, agents.canaries],
+    // A restart has no soak.
+    ...(scriptOf(plan)
+      ? [['upgrade.agents.soak', sayDuration(rolling.soak), sayDuration(seconds(agents.soak))] as const]
+      : []),
+    ['upgrade.agents.failures', rolling.budget.failures, agents.failures],
+  ]
+}
+
+/** Checks that every runbook gives the same one of the three time limits. */
+function patienceKindOf(check: CheckData): 'cluster' | 'master' | 'agent' | undefined {
+  if (check.ask === 'node-is-well') return 'role' in check && check.role === 'master' ? 'master' : 'agent'
+  if (check.ask === 'member-is-filled') return 'master'
+  return ['no-deployments', 'ready-for-swap', 'members-ready', 'others-can-fill', 'store-writable'].includes(check.ask)
+    ? 'cluster'
+    : undefined
+}
+
+function ofPatience(plan: DcosPlan, file: ClusterFile): readonly Setting[] {
+  const inFile = patienceOf(file)
+  const settings = new Map<string, Setting>()
+  visitPlan(plan, {
+    gate({ check, patience }) {
+      const kind = patienceKindOf(check)
+      if (!kind) return
+      for (const part of ['within', 'every', 'steady'] as const) {
+        const key = `patience.${kind}.${part}`
+        if (!settings.has(key)) settings.set(key, [key, sayDuration(patience[part]), sayDuration(inFile[kind][part])])
+      }
+    },
+  })
+  return [...settings.values()]
+}
+
+function ofBackup(plan: DcosPlan, { steps }: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
+  return plan.stages
+    .flatMap(({ parts }) => parts)
+    .flatMap((part): readonly Setting[] => {
+      if (part.kind !== 'step' || part.action.do !== 'take-backup' || steps.get(part.id)?.is === 'finished') return []
+      return [['encryption', [part.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
+    })
+}

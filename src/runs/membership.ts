@@ -1,0 +1,71 @@
+// Compares the agents of a plan with those that Mesos has now.
+import { because } from '../base/errors.ts'
+import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
+import type { NodeBehind } from '../engine/events.ts'
+import type { Membership, MissingNode } from '../engine/ports.ts'
+import { registryOf } from '../mesos/registry.ts'
+import type { Action, UpgradeScript } from '../plan/actions.ts'
+import type { Check } from '../plan/checks.ts'
+import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { rollingsOf } from '../plan/estimate.ts'
+import { discoverAgents, leadingMesos, type NamedAgent, readAgents } from '../survey/mesos-leader.ts'
+import { askNode } from '../survey/node.ts'
+import { forgetSharedAnswers } from '../survey/shared-answer.ts'
+import type { World } from '../world/world.ts'
+
+export const membership: Membership<Action, Check, World> = {
+  async findMissing(plan, world) {
+    const planned = plannedAgents(plan)
+    if (planned.length === 0) return []
+    const { agents } = await readAgents(world)
+    const up = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : [id])))
+    const missing = planned.filter(({ id }) => !up.has(id))
+    if (missing.length === 0) return []
+    const gone = new Set((await registryOf(await leadingMesos(world))).gone.map(({ id }) => id))
+    return missing.map(({ node, id }): MissingNode => ({ node, id, isGone: gone.has(id) }))
+  },
+
+  async findBehind(plan, world) {
+    const script = scriptOf(plan)
+    if (!script) return []
+    forgetSharedAnswers(world)
+    const planned = new Set(plannedAgents(plan).map(({ id }) => id))
+    const newcomers = (await discoverAgents(world)).filter(({ id }) => !planned.has(id))
+    const byName = [...new Map(newcomers.map(agent => [agent.name, agent])).values()]
+    return (await mapParallel(byName, nodesAtOnce, agent => compareWithScript(world, agent, script))).flat()
+  },
+}
+
+/** Only plans that go from node to node lose some. A reinstallation itself marks old ids gone. */
+function plannedAgents(plan: DcosPlan): readonly { readonly node: string; readonly id: string }[] {
+  if (rollingsOf(plan).length === 0) return []
+  return plan.stages
+    .flatMap(({ parts }) => parts)
+    .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? part.check.baseline.agents : []))
+}
+
+/** Of an upgrade or a new configuration. */
+export function scriptOf({ stages }: DcosPlan): UpgradeScript | undefined {
+  const steps = stages
+    .flatMap(({ parts }) => parts)
+    .flatMap(part => (part.kind === 'rolling' ? (part.lanes[0]?.parts ?? []) : []))
+  return steps.flatMap(step =>
+    step.kind === 'step' && step.action.do === 'upgrade-node' ? [step.action.script] : [],
+  )[0]
+}
+
+async function compareWithScript(
+  world: World,
+  { name: node }: NamedAgent,
+  script: UpgradeScript,
+): Promise<readonly NodeBehind[]> {
+  try {
+    const { version = 'an unknown version', packages } = await askNode(world, node)
+    if (version !== script.to) return [{ node, saw: `runs ${version}` }]
+    return script.packages === undefined || packages === script.packages
+      ? []
+      : [{ node, saw: 'has another configuration' }]
+  } catch (error) {
+    return [{ node, saw: `can't be checked: ${because(error).replace(/\.$/, '')}` }]
+  }
+}

@@ -1,0 +1,68 @@
+// Says what to do about agents that a run misses, has on hold, or did not know.
+import { DcosctlError } from '../base/errors.ts'
+import { withoutCredentials } from '../base/without-credentials.ts'
+import { listSome } from '../cluster/list-some.ts'
+import { restartOn } from '../dcos/units.ts'
+import type { Stop } from '../engine/events.ts'
+import { gateOf } from '../engine/plan-parts.ts'
+import type { RunState } from '../engine/state.ts'
+import { rollingsOf } from '../plan/estimate.ts'
+import type { NodeName } from '../plan/types.ts'
+import { quoteIfNeeded } from '../ssh/quote.ts'
+
+const maxNamed = 2
+
+const laneOf = ({ rollings }: RunState, node: NodeName) =>
+  [...rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
+
+/** `explainsPause`: the run waits for nothing but these agents, so that general advice would only lead back here. */
+export function adviceOnMissingAgents(
+  stop: Stop,
+  state: RunState,
+): { readonly next: readonly string[]; readonly explainsPause: boolean } {
+  const absent = (stop.absent ?? []).filter(({ node }) => !state.dropped.has(node))
+  const canBeHeld = (node: NodeName) =>
+    !state.held.has(node) && ['waiting', 'stopped'].includes(laneOf(state, node)?.is ?? '')
+  const aboutAbsent = absent
+    .slice(0, maxNamed)
+    .flatMap(({ node, id }) => [
+      `if ${node} is gone for good, it leaves the run:  dcosctl agent forget ${quoteIfNeeded(id)} --accept agent-may-return --reason '…'`,
+      ...(canBeHeld(node) ? [`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
+    ])
+  const atRolling = rollingsOf(state.plan).find(({ id }) => id === stop.part)
+  const held = [...state.held.keys()].filter(node => atRolling?.lanes.some(lane => lane.node === node))
+  const aboutHeld = held.slice(0, maxNamed).map(node => `when ${node} is ready:  dcosctl run release ${node}`)
+
+  const inLane = absent.find(({ node }) => {
+    const lane = laneOf(state, node)
+    return lane?.is === 'stopped' && lane.stop.part === stop.part
+  })
+  // A torn installation has its own repair, and a lane's other gates know why their agent does not come back.
+  const isSilent =
+    inLane && !stop.canRepair && (stop.why === 'step' || gateOf(state.plan, stop.part)?.check.ask === 'attributes-kept')
+  const waitsAtRolling = atRolling !== undefined && stop.remedy === undefined && absent.length + held.length > 0
+  const explainsPause = Boolean(isSilent) || waitsAtRolling
+  const first = inLane ?? absent[0]
+  const bringBack = explainsPause && first ? [restartOn(first.node, 'agent')] : []
+  return { next: [...bringBack, ...aboutAbsent, ...aboutHeld], explainsPause }
+}
+
+/** Nodes that joined during a run are never touched by it: its plan did not show them. */
+export function finishedWithNodesBehind({ run, plan, status }: RunState): DcosctlError | undefined {
+  const behind = status.is === 'finished' ? (status.behind ?? []) : []
+  if (behind.length === 0) return undefined
+  const groups = [...Map.groupBy(behind, ({ saw }) => saw)].map(
+    ([saw, nodes]) => `${listSome(nodes.map(({ node }) => node))}: ${saw}`,
+  )
+  const url = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
+  const shownUrl = url !== undefined && url === withoutCredentials(url) ? quoteIfNeeded(url) : 'URL'
+  const accept = plan.accepted.map(({ what }) => ` --accept ${what}`).join('')
+  const [agents, them] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
+  return new DcosctlError('CHECK_FAILED', {
+    what: `Run ${run} has finished, but ${agents} joined meanwhile. ${listSome(groups, '; ')}.`,
+    state: `The nodes of the plan are done. The run did not touch ${them}.`,
+    next: [
+      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${accept}${accept && " --reason '…'"}`,
+    ],
+  })
+}

@@ -1,0 +1,21 @@
+// Says what to type about a step that still runs on a node. dcosctl itself never ends a vendor's script.
+import { asRootOn } from '../dcos/units.ts'
+import type { NodeName } from '../plan/types.ts'
+import { quoteIfNeeded } from '../ssh/quote.ts'
+import { type StepName, stepPaths } from '../ssh/step-name.ts'
+import { bootstrapName } from './world.ts'
+
+/** Returns how to wait for it, and how to end it. */
+export function adviceOnRunningStep(step: StepName & { readonly node: NodeName }): readonly string[] {
+  const { node } = step
+  const { folder, unit } = stepPaths(step)
+  const onNode = (command: string) => (node === bootstrapName ? `sudo ${command}` : asRootOn([node], command))
+  const [where, damage] =
+    node === bootstrapName
+      ? [', on the bootstrap host', 'what is served stays as it is']
+      : ['', `while it replaces packages, that leaves DC/OS on ${node} stopped and half installed`]
+  return [
+    `wait until it ends; see what it does${where}:  ${onNode(`tail ${quoteIfNeeded(`${folder}/output`)}`)}`,
+    `or end it${where}; ${damage}:  ${onNode(`systemctl stop ${unit}.service`)}`,
+  ]
+}
