@@ -73,6 +73,7 @@ describe('the debug log', unless(labUnavailable()), () => {
   test('a run keeps it also where it prints nothing, and support includes it', async () => {
     expect((await dcosctl(['backup'])).stderr).toBe('')
     const [run = ''] = operator.runs()
+    expect(readFileSync(fileOf(run, 'debug.log'), 'utf8')).toMatch(/ session with \d+ requests: closed\n/)
     expect(statSync(fileOf(run, 'debug.log')).mode & 0o777).toBe(0o600)
     expect(kindsIn(readFileSync(fileOf(run, 'debug.log'), 'utf8'))).toEqual([
       'http',

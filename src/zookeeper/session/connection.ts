@@ -63,6 +63,7 @@ export class Connection {
   #chunksHeard = 0
   #sentAt: number
   #searching = false
+  #isClosing = false
   #connectedAt = 0
   #requests = 0
   /** Ends the current handshake. */
@@ -185,6 +186,7 @@ export class Connection {
     await this.#until(() => this.#asked.size === 0 || this.#state.is !== 'connected', milliseconds)
     if (this.#state.is !== 'connected' || this.#asked.size > 0) return
     const before = this.#chunksHeard
+    this.#isClosing = true
     this.lines.client.close()
     const isOver = () => this.#chunksHeard > before || this.#state.is !== 'connected'
     await this.#until(isOver, until - this.clock.monotonic())
@@ -237,8 +239,8 @@ export class Connection {
         continue
       }
       // Servers that are down are tried ten times a second.
-      if (this.#candidates.putLast(server, because(failure)))
-        logFailedAttempt(server, 'opening a session', startedAt, failure)
+      const isNews = this.#candidates.putLast(server, because(failure))
+      if (isNews && !this.#end) logFailedAttempt(server, 'opening a session', startedAt, failure)
       if (this.#candidates.exhausted) await this.#until(() => false, breath)
     }
     this.#searching = false
@@ -286,7 +288,7 @@ export class Connection {
     for (const asked of [...this.#asked]) asked.fail({ code: code.connectionLoss })
     this.#shaking?.over(why)
     if (this.#end || this.#state.is !== 'connected') return
-    this.#logDisconnect(formatLoss(why))
+    this.#logDisconnect(this.#isClosing ? 'closed' : formatLoss(why))
     if (this.#to) this.#candidates.putLast(this.#to, why)
     this.#become({ is: 'suspended' })
     void this.#search()
