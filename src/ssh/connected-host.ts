@@ -61,7 +61,7 @@ export class ConnectedHost implements Host {
   }
 
   async run(script: string, options: RunOptions): Promise<ScriptResult> {
-    const operation = { kind: 'script', node: this.name, purpose: options.purpose ?? 'a script' } as const
+    const operation = { kind: 'script', node: this.name, purpose: options.purpose } as const
     return waitingFor(
       'a command on',
       this.name,
@@ -70,7 +70,7 @@ export class ConnectedHost implements Host {
   }
 
   async stream(script: string, options: StreamOptions): Promise<Readable> {
-    const { purpose = 'a script', as, args = [], signal, idleWithin } = options
+    const { purpose, as, args = [], signal, idleWithin } = options
     const talk = {
       purpose,
       script,
@@ -142,7 +142,7 @@ export class ConnectedHost implements Host {
   }
 
   async #collect(script: string, options: RunOptions): Promise<ScriptResult> {
-    const { purpose = 'a script', as, args = [], stdin, within, signal, maxBytes = usualOutput } = options
+    const { purpose, as, args = [], stdin, within, signal, maxBytes = usualOutput } = options
     const talk = {
       purpose,
       script,

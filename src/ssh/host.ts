@@ -23,7 +23,7 @@ export interface ScriptResult {
 
 export interface RunOptions {
   /** For the debug log, such as `reading its version`. Never a secret. */
-  readonly purpose?: string
+  readonly purpose: string
   readonly as: RunAs
   /** `$1`, `$2`, … of the script. They travel on stdin, so `ps` does not show them. */
   readonly args?: readonly string[]
@@ -41,7 +41,7 @@ export interface RunOptions {
 
 export interface StreamOptions {
   /** As in `RunOptions`. */
-  readonly purpose?: string
+  readonly purpose: string
   readonly as: RunAs
   readonly args?: readonly string[]
   readonly signal?: AbortSignal

@@ -7,7 +7,7 @@ export async function outputOf(
   host: Pick<Host, 'name' | 'run'>,
   doing: string,
   script: string,
-  options: RunOptions,
+  options: Omit<RunOptions, 'purpose'>,
 ): Promise<string> {
   const { exit, stdout, stderr, failedProgram } = await host.run(script, { ...options, purpose: doing })
   if (exit === 0) return stdout

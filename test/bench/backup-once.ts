@@ -28,7 +28,12 @@ const writer = backupWriter({
 const started = new Date().toISOString()
 try {
   const host = await hosts.host(node.name)
-  const stdout = await host.stream(zookeeperCopyScript, { as: 'root', args: [node.files], idleWithin: 60_000 })
+  const stdout = await host.stream(zookeeperCopyScript, {
+    purpose: 'a test',
+    as: 'root',
+    args: [node.files],
+    idleWithin: 60_000,
+  })
   const { plain, result } = decodeWhileCopying(stdout, copy => decodeZookeeperArchive(copy, { fuzzEnd: 0n }))
   const object = await writer.object('zookeeper/files.tar', plain, () => contentOf('zookeeper-files'))
   const { exactAt, notes } = result()

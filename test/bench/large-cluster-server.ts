@@ -160,7 +160,7 @@ function runScript(channel: ServerChannel, address: string, command: string): vo
     const [line = '', ...script] = said.toString('utf8', header[0].length, header[0].length + length - 1).split('\n')
     const args = [...line.matchAll(/'([^']*)'|(\S+)/g)].slice(2).map(([, quoted, bare]) => quoted ?? bare ?? '')
     const host = (nodes.get(address) ?? first).host
-    host.run(script.join('\n'), { as: 'root', within: 1000, args }).then(
+    host.run(script.join('\n'), { purpose: 'a test', as: 'root', within: 1000, args }).then(
       ({ exit, stdout }) => end(exit, stdout),
       error => end(1, String(error)),
     )

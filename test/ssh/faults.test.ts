@@ -83,17 +83,21 @@ done
 test('a line that drops in mid-command rejects what was under way, and the next call dials again', async () => {
   const { hosts, server } = await open()
   const m1 = await hosts.host('m1')
-  const running = m1.run('echo begun; sleep 30', { as: 'login', within: hangLimitMs })
-  const stdout = await m1.stream('echo first; sleep 30', { as: 'login', idleWithin: hangLimitMs })
+  const running = m1.run('echo begun; sleep 30', { purpose: 'a test', as: 'login', within: hangLimitMs })
+  const stdout = await m1.stream('echo first; sleep 30', { purpose: 'a test', as: 'login', idleWithin: hangLimitMs })
   await new Promise(resolve => stdout.once('readable', resolve))
 
   server.drop()
 
   await expect(running).rejects.toBeInstanceOf(SshConnectionLost)
   await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLost)
-  await expect(m1.run('true', { as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(m1.run('true', { purpose: 'a test', as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(
+    SshConnectionLost,
+  )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { as: 'login', within: hangLimitMs })).toMatchObject({ stdout: 'back\n' })
+  expect(await again.run('echo back', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+    stdout: 'back\n',
+  })
   expect(server.logins).toBe(2)
 })
 
@@ -103,15 +107,19 @@ test('a line that nobody uses is closed, and the next call dials again', async (
   const { hosts, server } = await open({ idleAfter: 100 })
   const before = sockets()
   const m1 = await hosts.host('m1')
-  await m1.run('true', { as: 'login', within: hangLimitMs })
+  await m1.run('true', { purpose: 'a test', as: 'login', within: hangLimitMs })
 
   await vi.advanceTimersByTimeAsync(200)
   vi.useRealTimers()
 
   await expect.poll(sockets).toBe(before)
-  await expect(m1.run('true', { as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(m1.run('true', { purpose: 'a test', as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(
+    SshConnectionLost,
+  )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { as: 'login', within: hangLimitMs })).toMatchObject({ stdout: 'back\n' })
+  expect(await again.run('echo back', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+    stdout: 'back\n',
+  })
   expect(server.logins).toBe(2)
 })
 
@@ -122,9 +130,13 @@ test('keys and known_hosts are read once, however often nodes are dialled', asyn
 
   server.drop()
 
-  await expect(m1.run('sleep 30', { as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(SshConnectionLost)
+  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(
+    SshConnectionLost,
+  )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { as: 'login', within: hangLimitMs })).toMatchObject({ stdout: 'back\n' })
+  expect(await again.run('echo back', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+    stdout: 'back\n',
+  })
 })
 
 test('a line with a command under way is not idle, however long it says nothing', async () => {
@@ -133,7 +145,7 @@ test('a line with a command under way is not idle, however long it says nothing'
   const m1 = await hosts.host('m1')
   const gate = join(folder.path, 'gate')
   const script = `until [ -e ${gate} ]; do sleep 0.05; done; echo done`
-  const stdout = await m1.stream(script, { as: 'login', idleWithin: hangLimitMs })
+  const stdout = await m1.stream(script, { purpose: 'a test', as: 'login', idleWithin: hangLimitMs })
 
   await vi.advanceTimersByTimeAsync(500)
   vi.useRealTimers()
@@ -159,7 +171,7 @@ test('a frozen host is an error after the keepalive ran out, not a wait without 
   stopClock()
   const { hosts, server } = await open({ pulse: { keepaliveEvery: 100, keepaliveMisses: 2 } })
   const m1 = await hosts.host('m1')
-  const stdout = await m1.stream('sleep 30', { as: 'login', idleWithin: hangLimitMs })
+  const stdout = await m1.stream('sleep 30', { purpose: 'a test', as: 'login', idleWithin: hangLimitMs })
 
   server.freeze()
   await vi.advanceTimersByTimeAsync(2 * hangLimitMs)
@@ -182,7 +194,7 @@ test('a node that opens no session fails at the deadline of the call', async () 
   const { hosts } = await open({}, { silentSessions: true })
   const m1 = await hosts.host('m1')
 
-  await expect(m1.run('true', { as: 'login', within: 200 })).rejects.toBeInstanceOf(TimeLimitPassed)
+  await expect(m1.run('true', { purpose: 'a test', as: 'login', within: 200 })).rejects.toBeInstanceOf(TimeLimitPassed)
 })
 
 test('a script that takes too long, prints too much or is called off ends with an error of its own', async () => {
@@ -190,25 +202,31 @@ test('a script that takes too long, prints too much or is called off ends with a
   const m1 = await hosts.host('m1')
   const signal = AbortSignal.timeout(200)
 
-  await expect(m1.run('sleep 30', { as: 'login', within: 300 })).rejects.toBeInstanceOf(TimeLimitPassed)
-  await expect(m1.run('yes', { as: 'login', within: hangLimitMs, maxBytes: 10_000 })).rejects.toBeInstanceOf(
-    TooMuchOutput,
+  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', within: 300 })).rejects.toBeInstanceOf(
+    TimeLimitPassed,
   )
-  await expect(m1.run('sleep 30', { as: 'login', within: hangLimitMs, signal })).rejects.toBeInstanceOf(Aborted)
+  await expect(
+    m1.run('yes', { purpose: 'a test', as: 'login', within: hangLimitMs, maxBytes: 10_000 }),
+  ).rejects.toBeInstanceOf(TooMuchOutput)
+  await expect(
+    m1.run('sleep 30', { purpose: 'a test', as: 'login', within: hangLimitMs, signal }),
+  ).rejects.toBeInstanceOf(Aborted)
   stopClock()
-  const stdout = await m1.stream('echo once; sleep 30', { as: 'login', idleWithin: 2_000 })
+  const stdout = await m1.stream('echo once; sleep 30', { purpose: 'a test', as: 'login', idleWithin: 2_000 })
   await new Promise(resolve => stdout.once('readable', resolve))
   await vi.advanceTimersByTimeAsync(2_000)
   vi.useRealTimers()
   await expect(stdout.toArray()).rejects.toBeInstanceOf(TimeLimitPassed)
-  expect(await m1.run('echo still fine', { as: 'login', within: hangLimitMs })).toMatchObject({ exit: 0 })
+  expect(await m1.run('echo still fine', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+    exit: 0,
+  })
 })
 
 test('a reader who rests is not taken for a silent script', async () => {
   const { hosts } = await open()
   const m1 = await hosts.host('m1')
   stopClock()
-  const stdout = await m1.stream('head -c 20000000 /dev/zero', { as: 'login', idleWithin: 2_000 })
+  const stdout = await m1.stream('head -c 20000000 /dev/zero', { purpose: 'a test', as: 'login', idleWithin: 2_000 })
   while (stdout.readableLength < stdout.readableHighWaterMark) await nextTurn()
 
   await vi.advanceTimersByTimeAsync(2_500)
@@ -278,6 +296,7 @@ test('a sudo that requires a password gets it on stdin, and it is seen nowhere',
   const m1 = await hosts.host('m1')
 
   const ran = await m1.run('cat; ps -eo args', {
+    purpose: 'a test',
     as: 'root',
     stdin: Buffer.from('for the script\n'),
     within: hangLimitMs,
@@ -292,7 +311,12 @@ test('a password that sudo did not ask for does not reach the script', async () 
   const { hosts } = await open({ sudoPassword: new Secret('right') }, { env: await simulatedSudo(':') })
   const m1 = await hosts.host('m1')
 
-  const ran = await m1.run('cat', { as: 'root', stdin: Buffer.from('only this'), within: hangLimitMs })
+  const ran = await m1.run('cat', {
+    purpose: 'a test',
+    as: 'root',
+    stdin: Buffer.from('only this'),
+    within: hangLimitMs,
+  })
 
   expect(ran).toEqual({ exit: 0, stdout: 'only this', stderr: '' })
 })
@@ -301,7 +325,7 @@ test('a wrong password for sudo is an error that does not repeat it', async () =
   const { hosts } = await open({ sudoPassword: new Secret('wr0ng') }, { env: await simulatedSudo(asksForPassword) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { as: 'root', within: hangLimitMs }).catch(error => error)
+  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', within: hangLimitMs }).catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefused)
   expect(refusal.message).toContain('does not take the password')
@@ -316,7 +340,7 @@ test.each([
   const { hosts } = await open({}, { env: await simulatedSudo(`echo '${said}' >&2; exit 1`) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { as: 'root', within: hangLimitMs }).catch(error => error)
+  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', within: hangLimitMs }).catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefused)
   expect(refusal.message).toMatch(expected)

@@ -78,7 +78,11 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   test('is not begun again after it ended, not even when its unit is forgotten', async () => {
     await startStep(m1, order('echo once'))
     await follow()
-    await m1.run(`systemctl stop ${stepPaths(name()).unit}.service`, { as: 'root', within: hangLimitMs })
+    await m1.run(`systemctl stop ${stepPaths(name()).unit}.service`, {
+      purpose: 'a test',
+      as: 'root',
+      within: hangLimitMs,
+    })
 
     expect(await startStep(m1, order('echo twice'))).toMatchObject({
       start: 'found',

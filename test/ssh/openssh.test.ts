@@ -76,6 +76,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
   test('a noisy .bashrc does not enter what a script prints', async () => {
     const ran = await m1.run('echo "$1|$2"; echo complaint >&2; cat; exit 3', {
+      purpose: 'a test',
       as: 'root',
       args: ["it's $HOME", 'two\nlines'],
       stdin: Buffer.from('from stdin'),
@@ -87,6 +88,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
   test('neither script nor arguments nor stdin stand in the list of processes', async () => {
     const { stdout } = await m1.run('secret=wort; ps -eo args; : hidden-in-script', {
+      purpose: 'a test',
       as: 'login',
       args: ['hidden-in-args'],
       stdin: Buffer.from('hidden-in-stdin'),
@@ -106,7 +108,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const file = join(folder.path, 'bytes')
     await writeFile(file, bytes)
 
-    const stdout = await m1.stream(`cat ${quote(file)}`, { as: 'root', idleWithin: hangLimitMs })
+    const stdout = await m1.stream(`cat ${quote(file)}`, { purpose: 'a test', as: 'root', idleWithin: hangLimitMs })
     const hash = createHash('sha256')
     for await (const chunk of stdout) hash.update(chunk)
 
@@ -114,13 +116,18 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   })
 
   test('a stream whose script fails ends in an error, never as if it were whole', async () => {
-    const stdout = await m1.stream('echo half; echo no space >&2; exit 4', { as: 'root', idleWithin: hangLimitMs })
+    const stdout = await m1.stream('echo half; echo no space >&2; exit 4', {
+      purpose: 'a test',
+      as: 'root',
+      idleWithin: hangLimitMs,
+    })
 
     await expect(stdout.toArray()).rejects.toMatchObject({ name: 'ScriptFailed', exit: 4, stderr: 'no space\n' })
   })
 
   test('a script that leaves a child behind ends when the script does', async () => {
     const ran = await m1.run(`while [ -d ${quote(folder.path)} ]; do sleep 1; done & echo done`, {
+      purpose: 'a test',
       as: 'root',
       within: hangLimitMs,
     })
@@ -130,7 +137,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
   test('thirty scripts at once share the sessions that sshd allows', async () => {
     const ran = await Promise.all(
-      Array.from({ length: 30 }, (_, i) => m1.run(`echo ${i}`, { as: 'root', within: 15_000 })),
+      Array.from({ length: 30 }, (_, i) => m1.run(`echo ${i}`, { purpose: 'a test', as: 'root', within: 15_000 })),
     )
 
     expect(ran.map(({ stdout }) => stdout.trim())).toEqual(Array.from({ length: 30 }, (_, i) => String(i)))
@@ -197,13 +204,14 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   test('a node behind a jump host is reached through it', async () => {
     const m3 = await hosts.host('m3')
 
-    expect((await m3.run('echo "$SSH_CONNECTION"', { as: 'login', within: hangLimitMs })).stdout).toMatch(
-      new RegExp(` ${closed.port}\\n$`),
-    )
+    expect(
+      (await m3.run('echo "$SSH_CONNECTION"', { purpose: 'a test', as: 'login', within: hangLimitMs })).stdout,
+    ).toMatch(new RegExp(` ${closed.port}\\n$`))
   })
 
   test('a chain of jump hosts carries a stream exactly', async () => {
     const stdout = await (await hosts.host('m4')).stream('head -c 5000000 /dev/zero', {
+      purpose: 'a test',
       as: 'root',
       idleWithin: hangLimitMs,
     })
@@ -247,7 +255,9 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const common = { folder: own.path, nodes, user: plain.user, agent: socket, config }
 
     const held = await reach({ ...common, identities: [locked.file] })
-    expect((await (await held.host('m1')).run('echo in', { as: 'login', within: hangLimitMs })).stdout).toBe('in\n')
+    expect(
+      (await (await held.host('m1')).run('echo in', { purpose: 'a test', as: 'login', within: hangLimitMs })).stdout,
+    ).toBe('in\n')
     const stranger = await makeKey(own.path, 'stranger')
     const kept = await reach({ ...common, identities: [stranger.file] })
     await expect(kept.host('m1')).rejects.toThrow('the agent held none of the configured keys')
@@ -270,7 +280,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     })
 
     const a = await configured.host('a')
-    expect((await a.run('echo here', { as: 'login', within: hangLimitMs })).stdout).toBe('here\n')
+    expect((await a.run('echo here', { purpose: 'a test', as: 'login', within: hangLimitMs })).stdout).toBe('here\n')
     await expect(configured.host('b')).rejects.toBeInstanceOf(NotSupported)
     await expect(configured.host('b')).rejects.toThrow(/proxycommand/i)
     await configured.close()
