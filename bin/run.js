@@ -3,6 +3,10 @@
 import { statSync } from 'node:fs'
 import { constants, enableCompileCache } from 'node:module'
 import { join } from 'node:path'
+import { guardOutput } from './guard-output.js'
+
+// First of all: until here, SIGHUP ends Node even under nohup. See src/base/nohup.ts.
+if (process.env.DCOSCTL_SIGHUP_IGNORED === '1') process.on('SIGHUP', () => {})
 
 // Node keeps compiled code in /tmp by default. Whoever makes that folder first could have others run theirs, so it is
 // kept beside the program; where that is read-only, in the user's home. (`sudo` may leave HOME to somebody else's.)
@@ -16,12 +20,9 @@ if (beside.status === constants.compileCacheStatus.FAILED && home) {
 // bin/dcosctl has looked at the version of Node already; oclif takes 10 ms to do it again.
 process.env.OCLIF_DISABLE_ENGINE_WARNING = '1'
 
-// `dcosctl … | head`: the reader has read enough. Other errors of stdout are thrown as usual.
-process.stdout.on('error', error => {
-  if (error.code === 'EPIPE') process.exit()
-  throw error
-})
-const { execute } = await import('@oclif/core')
+const { handle, run } = await import('@oclif/core')
+guardOutput()
 const typed = process.argv.slice(2)
 const args = typed[0] === 'help' ? [...typed.slice(1).filter(word => !word.startsWith('-')), '--help'] : typed
-await execute({ args, dir: import.meta.url })
+// Not oclif's `execute`: it waits for stdout to drain, and fails if the reader is slow or gone.
+await run(args, import.meta.url).catch(handle)

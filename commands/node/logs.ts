@@ -39,6 +39,7 @@ export default class NodeLogs extends BaseCommand {
     const { chooseNodes } = await import('../../src/nodes/choose-nodes.ts')
     const { exitOfFailed } = await import('../../src/nodes/exec.ts')
     const { entryLines, mergedJournals } = await import('../../src/nodes/journals.ts')
+    const { watchForWriteFailure } = await import('../../src/output/write-to.ts')
     if (flags.follow && flags.json)
       throw wrongUsage('--json needs an end, and --follow has none: pass only one of them.')
     const since = durationOf('since', flags.since)
@@ -61,8 +62,9 @@ export default class NodeLogs extends BaseCommand {
           note: this.tell,
         },
       )
+      const readerGone = watchForWriteFailure(process.stdout)
       do await journals.read(flags.follow)
-      while (flags.follow && (await wait(1000, true)))
+      while (flags.follow && (await wait(1000, true)) && !readerGone.aborted)
       if (found === 0)
         this.tell(
           `No entries of ${flags.unit} within ${flags.since}. Is it the name of a unit, and is --since long enough?`,

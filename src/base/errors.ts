@@ -22,7 +22,7 @@ export const exitCodes = {
   PAUSED_DOUBT: { exit: 22, means: 'paused because only you can tell whether a step was completed' },
   PAUSED_BUDGET: { exit: 23, means: 'paused because too many nodes failed' },
   PAUSED_LOCK: { exit: 24, was: 'PAUSED_CLAIM', means: 'paused because the lock on the cluster was lost' },
-  INTERRUPTED: { exit: 130, means: 'interrupted by you, at a safe point' },
+  INTERRUPTED: { exit: 130, means: 'interrupted by Ctrl-C or a signal, at a safe point' },
 } as const
 
 export type Code = keyof typeof exitCodes

@@ -2,6 +2,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { because, wrongUsage } from '../base/errors.ts'
+import { isSighupIgnored } from '../base/nohup.ts'
 import { Secret } from '../base/secret.ts'
 import { readTypedFile } from '../files/small-file.ts'
 import type { SecretSource } from './schema.ts'
@@ -21,7 +22,9 @@ async function readFrom(what: string, source: SecretSource, environment: NodeJS.
   try {
     if ('env' in source) return environment[source.env] ?? ''
     if ('file' in source) return await readTypedFile(source.file, longestSecret)
-    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', source.command], { timeout: commandWithin })
+    // Node's children don't inherit what nohup ignores.
+    const command = isSighupIgnored(environment) ? `trap '' HUP; ${source.command}` : source.command
+    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandWithin })
     return stdout
   } catch (error) {
     const cause = 'command' in source ? 'the command failed' : because(error)

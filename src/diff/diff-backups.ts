@@ -55,7 +55,6 @@ export async function diffBackups(
 }
 
 async function sourceNamed(world: World, name: string, { identity }: DiffFlags): Promise<DiffSource> {
-  // If the reader closes the pipe early, the command ends, and with it all streams.
   if (name === live) return liveSource(world, new AbortController().signal)
   return backupSource(world, await world.store(), name, identity)
 }

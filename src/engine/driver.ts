@@ -71,7 +71,7 @@ export function startDriving(from: RunState, ports: Ports): Drive {
     broken.signal.throwIfAborted()
     if (hold.lost.aborted) return { part, why: 'claim-lost', reason: because(hold.lost.reason) }
     if (interruption.stop.aborted || interruption.detach.aborted)
-      return { part, why: 'interrupted', reason: 'you stopped it' }
+      return { part, why: 'interrupted', reason: interruption.reason ?? 'you stopped it' }
     return undefined
   }
 

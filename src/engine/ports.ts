@@ -112,6 +112,8 @@ export interface Interruption {
   readonly stop: AbortSignal
   /** Second Ctrl-C: leave; steps on nodes finish by themselves. */
   readonly detach: AbortSignal
+  /** Why it stops, if not by Ctrl-C. */
+  readonly reason?: string | undefined
 }
 
 /** The engine itself carries out any plan, so it leaves out the type parameters. */

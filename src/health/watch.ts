@@ -4,6 +4,7 @@ import { wrongUsage } from '../base/errors.ts'
 import { durationOf } from '../config/duration-flag.ts'
 import { unlessAborted } from '../engine/countdown.ts'
 import { pageScreen } from '../output/page-screen.ts'
+import { watchForWriteFailure } from '../output/write-to.ts'
 import { textColumns } from '../plan/wrap.ts'
 import { type Listening, listen } from '../runs/interruption.ts'
 import type { World } from '../world/world.ts'
@@ -34,8 +35,9 @@ export async function watchStatus(
   world: World,
   stream: NodeJS.WriteStream,
   every: number,
-  { stop, off }: Pick<Listening, 'stop' | 'off'> = listen(),
+  { stop: interrupted, off }: Pick<Listening, 'stop' | 'off'> = listen(),
 ): Promise<ClusterStatus | undefined> {
+  const stop = AbortSignal.any([interrupted, watchForWriteFailure(stream)])
   const within = every * 1000
   const ask = statusRounds(world, within)
   const askChecks = askAgain(() => failedChecks(world), { within, goodFor: checksEvery })

@@ -4,7 +4,7 @@ import { escapeControls } from '../output/terminal.ts'
 
 const batchChars = 64 * 1024
 
-/** False if the reader closed the pipe. @throws other errors of `out` */
+/** False if `out` takes no more. For stdout, bin/guard-output.js decides whether that is an error. */
 export async function writeLines(lines: Iterable<string> | AsyncIterable<string>, out: Writable): Promise<boolean> {
   let batch = ''
   for await (const line of lines) {
@@ -18,15 +18,13 @@ export async function writeLines(lines: Iterable<string> | AsyncIterable<string>
 
 function written(text: string, out: Writable): Promise<boolean> {
   if (out.destroyed || out.writableEnded) return Promise.resolve(false)
-  return new Promise((resolve, reject) => {
+  return new Promise(resolve => {
     // Without a listener, an error would end the process before the callback runs.
     const ignore = () => {}
     out.once('error', ignore)
     out.write(escapeControls(text), error => {
       out.off('error', ignore)
-      if (!error) resolve(true)
-      else if ('code' in error && (error.code === 'EPIPE' || error.code === 'ERR_STREAM_DESTROYED')) resolve(false)
-      else reject(error)
+      resolve(!error)
     })
   })
 }

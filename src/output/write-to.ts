@@ -13,3 +13,10 @@ export function writeTo(stream: NodeJS.WritableStream): Write {
     if (!isGone) stream.write(text)
   }
 }
+
+/** Aborted when a write to the stream has failed. A command without an end of its own ends then. */
+export function watchForWriteFailure(stream: NodeJS.WritableStream): AbortSignal {
+  const failed = new AbortController()
+  stream.on('error', () => failed.abort())
+  return failed.signal
+}

@@ -44,11 +44,8 @@ export const isBackupTaken = ({ plan, steps }: RunState): boolean =>
 
 /** For a run that stopped after its backup was complete. */
 export function stoppedAfterBackup(run: string, { why, reason }: Stop): DcosctlError {
-  const isInterrupted = why === 'interrupted'
-  return new DcosctlError(isInterrupted ? 'INTERRUPTED' : 'FAILED', {
-    what: isInterrupted
-      ? `You stopped dcosctl after backup ${run} was complete.`
-      : `Backup ${run} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
+  return new DcosctlError(why === 'interrupted' ? 'INTERRUPTED' : 'FAILED', {
+    what: `Backup ${run} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
     state: 'The new backup is in the store. Only its last check is missing.',
     next: [`check it:  dcosctl backup verify ${run}`],
   })

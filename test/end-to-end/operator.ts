@@ -21,6 +21,8 @@ interface TypeOptions {
   /** Beside what every command of this operator gets; undefined takes a variable away. */
   readonly env?: Readonly<Record<string, string | undefined>>
   readonly input?: string
+  /** A command that gets dcosctl and its arguments as its own, such as `nohup`. */
+  readonly through?: readonly string[]
   /** Seconds; after them the command is killed and the promise rejected. */
   readonly timeout?: number
 }
@@ -126,8 +128,8 @@ export function operatorOf(lab: Lab, { name = 'desk', file = {}, env: own = {} }
 
   const runs = () => (existsSync(runsFolder) ? readdirSync(runsFolder).sort() : [])
 
-  const start: Operator['start'] = (args, { env, input } = {}) => {
-    const child = lab.spawn([...onWorkstation(name), inject('dcosctl'), ...args], {
+  const start: Operator['start'] = (args, { env, input, through = [] } = {}) => {
+    const child = lab.spawn([...onWorkstation(name), ...through, inject('dcosctl'), ...args], {
       cwd: folder,
       env: { ...usual, ...env },
       stdio: 'pipe',

@@ -12,7 +12,7 @@ import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
 import { agentsOf, appsOf, mastersOf, onNode, swapTakes, taskProcessesOn, versionOn } from './lab-cluster.ts'
-import { clusterFileOf, type Operator, operatorOf, untilWell } from './operator.ts'
+import { clusterFileOf, type Operator, operatorOf, type Typed, untilWell } from './operator.ts'
 
 describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-story-'))
@@ -127,8 +127,25 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
       expect(await onNode(lab, node, 'ls /var/lib/dcosctl; systemctl list-units --all'), node).not.toContain(run)
   })
 
-  test('every node is upgraded', async () => {
-    await dcosctl('upgrade', ...yes)
+  test('a reader that has enough hides no exit code, and ends a command that has no end', async () => {
+    const through = ['bash', '-c', 'set -o pipefail; "$@" | true', 'bash']
+    const exec = await operator.dcosctl(['node', 'exec', '--masters', '--', 'echo one; false'], { through })
+    const follow = ['node', 'logs', 'm1', '--unit', 'mesos-master', '--since', '1h', '--follow']
+
+    expect([exec.exit, (await operator.dcosctl(follow, { through })).exit]).toEqual([203, 0])
+  })
+
+  test('every node is upgraded: SIGHUP pauses the run, but not under nohup', async () => {
+    async function hangUp(typed: Typed) {
+      await until('a script runs', 120, () => typed.output.includes('script is running'))
+      typed.kill('SIGHUP')
+      return typed.ended
+    }
+
+    const paused = await hangUp(operator.start(['upgrade', ...yes]))
+    expect([paused.exit, paused.stderr]).toEqual([130, expect.stringContaining('is paused: dcosctl received SIGHUP')])
+    const resumed = await hangUp(operator.start(['run', 'resume'], { through: ['nohup'] }))
+    expect(resumed.exit, resumed.stderr).toBe(0)
 
     const nodes = [...mastersOf(lab), ...agentsOf(lab)]
     expect(await Promise.all(nodes.map(node => versionOn(lab, node)))).toEqual(nodes.map(() => '2.2.1'))

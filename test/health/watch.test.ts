@@ -20,7 +20,7 @@ function openPage() {
     stop.abort()
     return ended
   }
-  return { fake, terminal, shows, quit }
+  return { fake, terminal, shows, quit, ended }
 }
 
 test('the page follows the cluster, and says how old a part is that is gone', async () => {
@@ -60,4 +60,13 @@ test('only lines that changed are written again', async () => {
   await quit()
 
   expect(terminal.written.slice(before).join('')).not.toContain('127.0.0.11')
+})
+
+test('it ends when its terminal has gone, also without a signal', async () => {
+  const { terminal, shows, ended } = openPage()
+  await shows(/^Apps +1, all healthy$/m)
+
+  terminal.stream.emit('error', new Error('write EIO'))
+
+  expect(await ended).toBeDefined()
 })

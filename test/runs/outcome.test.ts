@@ -140,12 +140,16 @@ describe('a backup that stops after its manifest was written', () => {
   ]
 
   test.each<[Stop['why'], number, string]>([
-    ['interrupted', 130, `You stopped dcosctl after backup ${run} was complete.`],
+    ['interrupted', 130, `Backup ${run} is complete, but then: dcosctl received SIGTERM.`],
     ['gate', 4, `Backup ${run} is complete, but then: the clock is wrong.`],
   ])('because of %s says that it is there', (why, exit, message) => {
     const state = fold(written)
     if (!state) throw new Error('a run that was started has a state')
-    const stop = { part: 'backup/fresh', why, reason: 'the clock is wrong' }
+    const stop = {
+      part: 'backup/fresh',
+      why,
+      reason: why === 'gate' ? 'the clock is wrong' : 'dcosctl received SIGTERM',
+    }
 
     expect(runError({ run, outcome: { run: 'failed', stop }, state })).toMatchObject({
       exitCode: exit,

@@ -164,7 +164,7 @@ test('a backup whose manifest was written before somebody left is told as there'
 
   const { ending } = await withNotifications(watching, async () => ({ run, outcome: { run: 'failed', stop }, state }))
 
-  expect(ending?.message).toBe(`You stopped dcosctl after backup ${run} was complete.`)
+  expect(ending?.message).toBe(`Backup ${run} is complete, but then: you stopped it.`)
   expect(await readLastBackup(record, cluster.id)).toMatchObject({ lastSuccess: { backup: run } })
 })
 
