@@ -46,7 +46,7 @@ export interface Performer<A extends ActionData, W> {
 export type Performers<A extends ActionData, W> = { readonly [D in A['do']]: Performer<Extract<A, { do: D }>, W> }
 
 /** Nodes that a run does without: those that are gone for good, and those that an operator has put on hold. */
-export type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeName>, 'has'>>>
+type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeName>, 'has'>>>
 
 /**
  * Throwing counts as unhealthy. (A method, so that a checker of one kind fits a map of all kinds.)

@@ -11,7 +11,7 @@ import { masterNames, type World } from '../world/world.ts'
 import type { RunResult } from './drive.ts'
 import { findFrozenSettings } from './frozen-settings.ts'
 
-export interface Aftermath {
+interface Aftermath {
   /** Of a pause: settings in which its plan and the cluster file differ, a sentence each. */
   readonly frozen?: readonly string[]
   /** Of an abandoned run. */
