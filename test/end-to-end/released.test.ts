@@ -82,6 +82,8 @@ describe.each(releases)('what %s began', unless(unavailable), release => {
   }
 
   test('an upgrade is finished', async () => {
+    // As when it was recorded: `status` compares the upgrade's backup with an earlier one.
+    await host.dcosctl(['backup'])
     await schedule()
     await killedAt(/masters .*\+ .*\n/, ['upgrade', '--confirm', 'lab'])
     host.install(repository)
