@@ -476,7 +476,11 @@ function lostIn({ agents, lost, gone }: FakeCluster) {
     timestamp: { nanoseconds: Date.parse(since) * 1e6 },
   })
   return {
-    slaves: { slaves: agents.map(({ id, hostname }) => ({ info: { id: { value: id }, hostname } })) },
+    slaves: {
+      slaves: agents
+        .filter(({ id }) => !gone.includes(id))
+        .map(({ id, hostname }) => ({ info: { id: { value: id }, hostname } })),
+    },
     unreachable: { slaves: lost.map(({ id, since, deactivated }) => entry(id, since, deactivated)) },
     gone: { slaves: gone.map(id => entry(id, '2026-11-20T03:00:00Z')) },
   }
@@ -548,7 +552,8 @@ function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): Servi
   const at = cluster.lost.findIndex(lost => lost.id === id)
   if (at >= 0) cluster.lost.splice(at, 1)
   const listed = cluster.agents.findIndex(agent => agent.id === id)
-  if (listed >= 0) cluster.agents.splice(listed, 1)
+  // Real Mesos goes on listing one that it has awaited since a change of leader.
+  if (listed >= 0 && !cluster.agents[listed]?.awaited) cluster.agents.splice(listed, 1)
   cluster.gone.push(id)
   return { status: 200, headers: {}, body: Buffer.alloc(0) }
 }

@@ -30,7 +30,7 @@ export const agentsRegistered: Ask<'agents-registered'> = async (
   const active = new Set(named.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])))
   const deactivated = new Set(named.filter(isDeactivated).map(({ name }) => name))
   const all: readonly NodeName[] =
-    asked === 'all-known' ? [...new Set([...namedAgents(world.file), ...named.map(({ name }) => name)])] : asked
+    asked === 'all-known' ? [...new Set([...namedAgents(world), ...named.map(({ name }) => name)])] : asked
   const names = all.filter(name => !deactivated.has(name) && !isExcused(name))
   const missing = names.filter(name => !active.has(name))
   const wanted = `${names.length} active`
@@ -58,5 +58,7 @@ export const agentsRegistered: Ask<'agents-registered'> = async (
 const nodeOf = ({ host }: UnreachableAgent): NodeName | undefined => ('node' in host ? host.node : undefined)
 
 /** Agents with a name in the cluster file; others go by their name in Mesos. */
-const namedAgents = ({ nodes }: World['file']): readonly NodeName[] =>
-  Object.values(nodes).flatMap(({ name }) => name ?? [])
+const namedAgents = (world: World): readonly NodeName[] =>
+  Object.entries(world.file.nodes).flatMap(([address, { name }]) =>
+    name ? [nameOfAgent(world, { address, id: address })] : [],
+  )

@@ -55,7 +55,9 @@ export interface MesosAgent {
 export async function registeredAgents(master: Service): Promise<readonly MesosAgent[]> {
   const { slaves, recovered_slaves: awaited } = await askBigJson(master, '/slaves', agents)
   // Of these the master lists little more than the name.
-  const kept = awaited.length > 0 ? (await registryOf(master)).agents : []
+  const { agents: kept = [], gone = [] } = awaited.length > 0 ? await registryOf(master) : {}
+  // One that is marked gone stays among them until the next change of leader (seen on Mesos 1.11).
+  const goneIds = new Set(gone.map(({ id }) => id))
   const deactivated = new Set(kept.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
   return [
     ...slaves.map(agent => ({
@@ -65,12 +67,14 @@ export async function registeredAgents(master: Service): Promise<readonly MesosA
       standing: standingOf(agent),
       used: usedOf(agent),
     })),
-    ...awaited.map(({ id, hostname }) => ({
-      id,
-      address: hostname,
-      used: null,
-      standing: deactivated.has(id) ? ('deactivated' as const) : ('not active' as const),
-    })),
+    ...awaited
+      .filter(({ id }) => !goneIds.has(id))
+      .map(({ id, hostname }) => ({
+        id,
+        address: hostname,
+        used: null,
+        standing: deactivated.has(id) ? ('deactivated' as const) : ('not active' as const),
+      })),
   ]
 }
 

@@ -203,6 +203,8 @@ function learnNodes(world: World, plan: DcosPlan): void {
       if (plan.accepted.some(({ what }) => what === emptyMachine)) world.mayBeEmpty?.add(name)
     }
     if (part.kind !== 'gate' || part.check.ask !== 'as-before') continue
-    world.addAgents(part.check.baseline.agents.map(({ node, address }) => ({ name: node, address })))
+    const { agents } = part.check.baseline
+    world.addAgents(agents.map(({ node, address }) => ({ name: node, address })))
+    for (const { node, address } of agents) world.plannedNames?.set(address, node)
   }
 }

@@ -51,10 +51,10 @@ export async function discoverAgents(world: World): Promise<readonly NamedAgent[
 }
 
 /**
- * Its name in the cluster file, else its address, else (if Mesos does not know that yet) its id.
+ * Its name in the run or the cluster file, else its address, else (if Mesos does not know that yet) its id.
  * Never what it calls itself: that could be `m1`.
  */
 export const nameOfAgent = (
-  { file }: Pick<World, 'file'>,
+  { file, plannedNames }: Pick<World, 'file' | 'plannedNames'>,
   { address, id }: Pick<MesosAgent, 'address' | 'id'>,
-): NodeName => file.nodes[address]?.name ?? (isAddress(address) ? address : plainName(id))
+): NodeName => plannedNames?.get(address) ?? file.nodes[address]?.name ?? (isAddress(address) ? address : plainName(id))

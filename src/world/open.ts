@@ -41,6 +41,7 @@ export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): Wo
     atLogin,
     setupAtLogin,
     mayBeEmpty,
+    plannedNames: new Map(),
     hosts: {
       host(name) {
         const hosts = reached.get(name)

@@ -47,6 +47,8 @@ export interface World {
   readonly setupAtLogin?: ReadonlyMap<NodeName, ServerSetup>
   /** Nodes that a person has accepted without role and cluster id, to reinstall them. */
   readonly mayBeEmpty?: Set<NodeName>
+  /** By address: what a resumed run calls its agents, whatever the cluster file says by now. */
+  readonly plannedNames?: Map<string, NodeName>
   close(): Promise<void>
 }
 

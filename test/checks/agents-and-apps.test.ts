@@ -1,6 +1,8 @@
 // What the checks of agents, apps and the comparison with before tell apart.
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import type { Check } from '../../src/plan/checks.ts'
+import { checkers } from '../../src/runs/checks.ts'
+import { readAgents } from '../../src/survey/mesos-leader.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { verdictOf } from './verdict.ts'
 
@@ -308,5 +310,32 @@ describe('as-before', () => {
 
   test('without a Marathon that leads there is nothing to compare with', async () => {
     expect(await saw(fake => Object.assign(fake.marathon, { leader: undefined }))).toMatch(/^no Marathon leads; .*502/)
+  })
+})
+
+describe('an agent that a run has lost', () => {
+  const check = { ask: 'agents-registered', wanted: 'all-known' } as const
+  const ask = (world: FakeWorld['world'], excused: Record<'dropped' | 'held', readonly string[]>) =>
+    checkers[check.ask](check, world, new AbortController().signal, false, {
+      dropped: new Set(excused.dropped),
+      held: new Set(excused.held),
+    })
+
+  test('is not waited for once it is gone, though Mesos still lists it as awaited', async () => {
+    const fake = fakeWorld()
+    Object.assign(fake.agent('a2'), { awaited: true })
+    fake.gone.push(fake.agent('a2').id)
+
+    expect((await readAgents(fake.world)).agents).toHaveLength(2)
+    expect(await ask(fake.world, { dropped: ['a2'], held: [] })).toMatchObject({ well: true })
+  })
+
+  test('keeps the name that it has in the plan, if it is removed from the cluster file', async () => {
+    const fake = fakeWorld({ file: { nodes: {} } })
+    fake.agent('a2').active = false
+    const world = { ...fake.world, plannedNames: new Map([[fake.agent('a2').address, 'a2']]) }
+
+    expect(await ask(world, { dropped: [], held: [] })).toMatchObject({ well: false, saw: 'a2 not active' })
+    expect(await ask(world, { dropped: [], held: ['a2'] })).toMatchObject({ well: true })
   })
 })

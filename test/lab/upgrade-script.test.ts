@@ -48,7 +48,7 @@ describe('the upgrade script', unless(why), () => {
   test('an agent is upgraded once, and refuses the script from then on', async () => {
     expect(await script('a1')).toMatchObject({
       exit: 0,
-      stdout: 'slave: replacing the packages of 2.1.1 with those of 2.2.1\n',
+      stdout: 'Upgrading DC/OS to 2.2.1 on this slave (simulated)\n',
     })
     expect(await version('a1')).toBe('2.2.1')
     expect(await on('a1', 'systemctl is-active dcos-mesos-slave; ls /opt/mesosphere/install_progress 2>&1')).toMatch(

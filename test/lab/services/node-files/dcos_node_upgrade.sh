@@ -44,7 +44,7 @@ for each in master slave slave_public; do [ ! -e /etc/mesosphere/roles/$each ] |
 mkdir -p /var/lib/lab
 echo "$(date -u +%FT%TZ) $from $to" >>/var/lib/lab/upgrade-executions
 
-echo "${roles[0]}: replacing the packages of $from with those of $to"
+echo "Upgrading DC/OS to $to on this ${roles[0]} (simulated)"
 exec 3>&1
 $loud || exec 3>/dev/null
 pkgpanda fetch --repository-url={{ url }} {{ packages }} >&3
