@@ -1,9 +1,10 @@
 // Says what you need to know before you approve an upgrade or a restart.
 
 import { sayDeactivated } from '../src/cluster/agent-standing.ts'
-import type { AgentFacts, Facts } from '../src/cluster/facts.ts'
+import type { AgentFacts, Facts, MasterFacts } from '../src/cluster/facts.ts'
 import { listSome } from '../src/cluster/list-some.ts'
 import { byRank, type Ranked, sayLeaders, sayLeads } from '../src/cluster/ranks.ts'
+import { formatCancelCommand, formatScheduledReboot } from '../src/cluster/scheduled-reboot.ts'
 import type { UpgradeScript } from '../src/plan/actions.ts'
 import { ranges } from '../src/plan/ranges.ts'
 import { notes } from '../src/plan/words.ts'
@@ -17,6 +18,7 @@ export const titleOfUpgrade = ({ cluster, masters, agents }: Facts, { from, to }
 export function notesOfUpgrade({ masters, agents, marathon }: Facts, script: UpgradeScript): readonly string[] {
   const already = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
   return notes(
+    ...notesOfReboots(masters),
     already.length > 0 &&
       `Already on ${script.to}, so only checked: ${ranges(already).join(', ')}. If you changed config.yaml since they were upgraded, install it there afterwards, with a script from ${script.to} to ${script.to}.`,
     ...notesOfOrder(masters, masters.length === 1, 'upgraded'),
@@ -31,11 +33,20 @@ export function notesOfUpgrade({ masters, agents, marathon }: Facts, script: Upg
 }
 
 export const notesOfConfiguration = ({ masters, agents }: Facts): readonly string[] => [
+  ...notesOfReboots(masters),
   ...notesOfOrder(masters, masters.length === 1, 'restarted'),
   ...noteOfDeactivated(agents, 'restarted'),
   'DC/OS only supports changes to dns_search, resolvers, the proxies, docker_remove_delay, gc_delay, telemetry_enabled, enable_mesos_input_plugin, and to a stricter security mode (dcosctl does not support strict mode yet). Anything else, such as other masters or another storage of Exhibitor, can destroy the cluster.',
   'Files that you added under /opt/mesosphere are lost: DC/OS replaces the whole folder.',
 ]
+
+const notesOfReboots = (masters: readonly MasterFacts[]): readonly string[] =>
+  masters.flatMap(({ name, reboots = [] }) =>
+    reboots.map(
+      reboot =>
+        `${name} ${formatScheduledReboot(reboot)}. That could take a second master down. Cancel it first:  ${formatCancelCommand(name, reboot)}`,
+    ),
+  )
 
 /** Mesos remembers that an agent is drained while that restarts. */
 export function noteOfDeactivated(agents: readonly AgentFacts[], what: 'upgraded' | 'restarted'): readonly string[] {

@@ -2,6 +2,7 @@
 
 import type { Complaint } from '../base/complaint.ts'
 import { listSome } from '../cluster/list-some.ts'
+import { formatCancelCommand, formatScheduledReboot } from '../cluster/scheduled-reboot.ts'
 import {
   complainOfClock,
   complainOfDisks,
@@ -22,16 +23,18 @@ export const hostsReady: Ask<'hosts-ready'> = async ({ masters }, world) => {
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))
   const nodes = [...masters, ...active]
   const warnings: string[] = []
+  const remedies = new Map<NodeName, string | undefined>()
   const words = {
     well: `on ${count(nodes, 'node')}`,
     wanted:
-      'hosts that can run steps, clocks in sync, free disk space, complete installations, and databases with all their copies',
-    remedy: () => 'see what to do about it:  dcosctl check --all',
+      'hosts that can run steps, clocks in sync, free disk space, complete installations, no scheduled reboot of a master, and databases with all their copies',
+    remedy: (first: NodeName) => remedies.get(first) ?? 'see what to do about it:  dcosctl check --all',
   }
   const verdict = await everyNode(nodes, words, async node => {
     const complaints = await complaintsOf(world, node, masters.includes(node))
     const errors = complaints.filter(({ isError }) => isError)
     const mild = complaints.filter(({ isError }) => !isError)
+    remedies.set(node, errors[0]?.remedy)
     warnings.push(...mild.map(({ says }) => `${node} ${says}`))
     return errors.length === 0 ? undefined : errors.map(({ says }) => says).join(', ')
   })
@@ -39,7 +42,13 @@ export const hostsReady: Ask<'hosts-ready'> = async ({ masters }, world) => {
   return { ...verdict, saw: [verdict.saw, ...more].join('; ') }
 }
 
-async function complaintsOf(world: World, node: NodeName, isMaster: boolean) {
+interface HostProblem {
+  readonly isError: boolean
+  readonly says: string
+  readonly remedy?: string
+}
+
+async function complaintsOf(world: World, node: NodeName, isMaster: boolean): Promise<readonly HostProblem[]> {
   const [host, stepProblem] = await Promise.all([hostBasics(world, node), findStepProblem(world, node)])
   const limit = world.file.checks.limits[freeSpace.id] ?? freeSpace.usual
   const found: readonly (readonly [what: string, complaint: Complaint])[] = [
@@ -54,9 +63,14 @@ async function complaintsOf(world: World, node: NodeName, isMaster: boolean) {
     const isError = typeof complaint === 'string'
     return [{ isError, says: `has a problem with its ${what}: ${isError ? complaint : complaint.says}` }]
   })
-  return stepProblem === undefined
-    ? complaints
-    : [{ isError: true, says: `can't run steps: ${stepProblem}` }, ...complaints]
+  // It could come while another master is down for its upgrade.
+  const reboots = (isMaster ? host.reboots : []).map(reboot => ({
+    isError: true,
+    says: formatScheduledReboot(reboot),
+    remedy: `cancel it:  ${formatCancelCommand(node, reboot)}`,
+  }))
+  const steps = stepProblem === undefined ? [] : [{ isError: true, says: `can't run steps: ${stepProblem}` }]
+  return [...reboots, ...steps, ...complaints]
 }
 
 /** Agents that come back get no overlay network without it. */

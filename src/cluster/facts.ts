@@ -4,6 +4,7 @@ import type { Holder } from '../plan/backup-objects.ts'
 import type { AppBaseline } from '../plan/checks.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { AgentStanding } from './agent-standing.ts'
+import type { ScheduledReboot } from './scheduled-reboot.ts'
 import type { UnavailableMaster } from './unavailable-master.ts'
 
 /** Services whose leader can be on a master. Each has a leader of its own. */
@@ -17,6 +18,7 @@ interface NodeFacts {
 
 export interface MasterFacts extends NodeFacts {
   readonly leads: readonly Leads[]
+  readonly reboots?: readonly ScheduledReboot[]
 }
 
 export interface AgentFacts extends NodeFacts {

@@ -1,10 +1,12 @@
 // What a node's host is like, by one script: clock, memory, disks, journal, certificates. Pure parser beside it.
 import { X509Certificate } from 'node:crypto'
+import type { ScheduledReboot } from '../cluster/scheduled-reboot.ts'
 import { findRunnerScript, resultOfCheck } from './check-runner.ts'
 import { versionFile } from './master-files.ts'
 import { mesosFolderFunction } from './mesos-folders.ts'
 import { brokenSwapScript, readVersion } from './node.ts'
 import { readSaid, sayFunction } from './said.ts'
+import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot.ts'
 import { zookeeperTransactions } from './service-data.ts'
 import { units } from './units.ts'
 
@@ -21,6 +23,7 @@ const kernelSays = ['invoked oom-killer', ' blocked for more than ', 'SLUB: Unab
 export const hostBasicsScript = `
 ${sayFunction}
 ${brokenSwapScript}
+${scheduledRebootScript}
 ${mesosFolderFunction}
 for folder in / /var/lib/dcos ${zookeeperTransactions} /opt/mesosphere /var/log /var/lib/mesos /var/lib/docker \
   $([ ! -e /etc/mesosphere/roles/master ] && mesosFolder agent || mesosFolder master); do
@@ -113,6 +116,7 @@ interface Starts {
 /** A field is undefined where the host could not tell. */
 export interface NodeHost {
   readonly brokenSwap: string | undefined
+  readonly reboots: readonly ScheduledReboot[]
   /** Of DC/OS. */
   readonly version: string | undefined
   readonly systemd: number | undefined
@@ -165,7 +169,8 @@ export interface NodeHost {
 
 /** Reads the script's answer. */
 export function readNodeHost(output: string): NodeHost {
-  const { said, all, value, words } = readSaid(output)
+  const answer = readSaid(output)
+  const { said, all, value, words } = answer
   const is = (key: string, word: string) => (value(key) === undefined ? undefined : value(key) === word)
   const number = (key: string) => numberIn(all.get(key))
   const below = (key: string) =>
@@ -175,6 +180,7 @@ export function readNodeHost(output: string): NodeHost {
   const iam = value('iam')
   return {
     brokenSwap: all.get('swap'),
+    reboots: parseScheduledReboots(answer),
     version: readVersion(all.get('version')),
     systemd: numberIn(/\d+/.exec(all.get('systemd') ?? '')?.[0]),
     clock: clockOf(is('clock', 'yes'), resultOfCheck('clock_sync', all.get('clock-check') ?? '')),

@@ -2,11 +2,14 @@
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
 import { addressesCommand } from '../base/addresses-command.ts'
+import type { Ending } from '../base/errors.ts'
 import { nodeBase } from '../base/node-base.ts'
+import type { ScheduledReboot } from '../cluster/scheduled-reboot.ts'
 import { version } from '../plan/values.ts'
 import { fullDisksFunction } from './full-disks.ts'
 import { clusterIdFile, versionFile } from './master-files.ts'
 import { readSaid, sayFunction } from './said.ts'
+import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot.ts'
 import { units } from './units.ts'
 import { activePackagesScript } from './upgrade-script.ts'
 
@@ -16,6 +19,9 @@ export const brokenSwapScript = `[ -e /opt/mesosphere/install_progress ] && say 
 
 export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
 
+/** It is the operator's script, and often asks a metadata service. Below the limit of a login's script. */
+export const detectIpTimeoutSeconds = 20
+
 /** Many guides take the last word of `ip route get`, which is `0` since iproute2 appends "uid 0". */
 export const sayNoAddress = (printed: string | undefined): string =>
   printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
@@ -23,7 +29,9 @@ export const sayNoAddress = (printed: string | undefined): string =>
 /** dcos/dcos: upgrades replace `/opt/mesosphere` and keep `/var/lib/dcos`. */
 export const nodeScript = `
 ${sayFunction}
-say detect_ip "$(${detectIpFile} 2>/dev/null)"
+# KILL goes to the whole process group: a child that is left would keep the output open.
+{ detected=$(timeout -s KILL ${detectIpTimeoutSeconds} ${detectIpFile} </dev/null); } 2>/dev/null
+if [ $? -eq 137 ]; then say detect_ip_hangs yes; else say detect_ip "$detected"; fi
 say addresses "$(${addressesCommand})"
 say roles "$(ls /etc/mesosphere/roles 2>/dev/null)"
 say cluster_id "$(cat /${clusterIdFile} 2>/dev/null)"
@@ -37,6 +45,7 @@ done
 say units "$active"
 say starting "$starting"
 { read -r unit place <${nodeBase}/last && [ -d "${nodeBase}/$place" ] && [ ! -f "${nodeBase}/$place/exit" ] && echo step=open; } 2>/dev/null
+${scheduledRebootScript}
 ${fullDisksFunction}
 echo full=$(fullDisks)
 `
@@ -44,6 +53,7 @@ echo full=$(fullDisks)
 export interface NodeStatus {
   /** The output of detect_ip; undefined if an interrupted upgrade has removed the program. */
   readonly detectIp: string | undefined
+  readonly detectIpHangs?: true
   readonly addresses: readonly string[]
   readonly roles: readonly string[]
   readonly clusterId: string | undefined
@@ -59,6 +69,7 @@ export interface NodeStatus {
   readonly hasFullDisk?: true
   /** Its last step has no result: it still runs, or was cut off. Only root can tell. */
   readonly hasOpenStep?: true
+  readonly reboots?: readonly ScheduledReboot[]
 }
 
 /** Templates for AWS and Azure add `aws`, `aws_master` and others, which DC/OS itself ignores (dcos/dcos dcos_installer/upgrade.py). */
@@ -68,9 +79,12 @@ const versionFormat = z.object({ version })
 
 /** Ignores unknown lines. */
 export function readNode(output: string): NodeStatus {
-  const { value, words } = readSaid(output)
+  const said = readSaid(output)
+  const { value, words } = said
+  const reboots = parseScheduledReboots(said)
   return {
     detectIp: value('detect_ip'),
+    ...(value('detect_ip_hangs') !== undefined && { detectIpHangs: true }),
     addresses: words('addresses'),
     roles: words('roles').filter(role => roleNames.includes(role)),
     clusterId: value('cluster_id'),
@@ -81,8 +95,15 @@ export function readNode(output: string): NodeStatus {
     isStopped: words('units').length + words('starting').length === 0,
     ...(value('step') === 'open' && { hasOpenStep: true }),
     ...(value('full') !== undefined && { hasFullDisk: true }),
+    ...(reboots.length > 0 && { reboots }),
   }
 }
+
+/** DC/OS runs detect_ip when its services start, so nothing may be restarted on such a node. */
+export const describeHangingDetectIp = (node: string): Ending => ({
+  what: `${detectIpFile} on ${node} did not end within ${detectIpTimeoutSeconds} s`,
+  next: [`log in to ${node} and see what it waits for:  sh -x ${detectIpFile}`],
+})
 
 /** The version in a dcos-version.json; undefined for anything else. */
 export function readVersion(text: string | undefined): string | undefined {

@@ -8,7 +8,7 @@ import { isAddress, namesOf } from '../cluster/node-name.ts'
 import { compareNames } from '../cluster/ranks.ts'
 import { clusterStatus } from '../dcos/exhibitor.ts'
 import { clusterIdFile } from '../dcos/master-files.ts'
-import { detectIpFile, nodeScript, readNode, sayNoAddress } from '../dcos/node.ts'
+import { describeHangingDetectIp, detectIpFile, nodeScript, readNode, sayNoAddress } from '../dcos/node.ts'
 import { isStrictScript, noStrictMode } from '../dcos/strict-mode.ts'
 import { type Asker, processesOn } from '../ensemble/installation.ts'
 import { registeredAgents } from '../mesos/agents.ts'
@@ -173,12 +173,13 @@ async function hostName(host: Host): Promise<string> {
 }
 
 async function askMaster(host: Host, as: RunAs): Promise<{ readonly clusterId: string; readonly detectIp: string }> {
-  const { roles, clusterId, detectIp } = readNode(
+  const { roles, clusterId, detectIp, detectIpHangs } = readNode(
     (await host.run(nodeScript, { purpose: 'identifying the node', as, within })).stdout,
   )
   if (!roles.includes('master'))
     throw refuse(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)
   if (!clusterId) throw refuse(`${host.name} can't be identified: /${clusterIdFile} is missing.`)
+  if (detectIpHangs) throw new DcosctlError('REFUSED', describeHangingDetectIp(host.name))
   if (!detectIp || !isIPv4(detectIp)) throw wrongAddress(host.name, sayNoAddress(detectIp))
   return { clusterId, detectIp }
 }

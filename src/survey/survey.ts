@@ -38,8 +38,8 @@ export const surveyWithAgents = async (world: World): Promise<Facts> => ({
 const surveyMasters = (world: World, leads: ReadonlyMap<NodeName, readonly Leads[]>): Promise<readonly MasterFacts[]> =>
   Promise.all(
     masterNames(world).map(async name => {
-      const { version } = await askNode(world, name)
-      return { name, version, leads: leads.get(name) ?? [] }
+      const { version, reboots } = await askNode(world, name)
+      return { name, version, leads: leads.get(name) ?? [], ...(reboots && { reboots }) }
     }),
   )
 

@@ -4,12 +4,12 @@ import { DcosctlError, refused } from '../base/errors.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { seconds } from '../config/time-limits.ts'
-import { identityProblems, type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
+import { describeHangingDetectIp, identityProblems, type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
 import { requireMember } from '../ensemble/identity.ts'
 import type { ServerSetup } from '../ensemble/installation.ts'
 import { waitingFor } from '../output/waiting.ts'
 import type { NodeName } from '../plan/types.ts'
-import { EmptyMachine, Unreachable } from '../ssh/errors.ts'
+import { EmptyMachine, TimeLimitPassed, Unreachable } from '../ssh/errors.ts'
 import type { Host, Hosts } from '../ssh/host.ts'
 import { defaultKeepalive, openHosts } from '../ssh/hosts.ts'
 import { memberNamed } from './kind.ts'
@@ -142,6 +142,7 @@ export async function checkIdentity(
     within: scriptWithin,
   })
   const status = readNode(stdout)
+  if (status.detectIpHangs) throw new TimeLimitPassed(node.name, describeHangingDetectIp(node.name))
   const meant = { ...node, clusterId: cluster.id, mayBeEmpty }
   const wrong = identityProblems(status, meant)
   if (wrong.length === 0) return exit === 0 && !ssh.sudoPassword ? status : undefined

@@ -164,6 +164,19 @@ describe('hosts-ready', () => {
     })
   })
 
+  test('a scheduled reboot stops it on a master, not on an agent', async () => {
+    const verdict = await ask(fake => {
+      for (const node of ['m2', 'a1'])
+        fake.node(node).hostSays = ['shutdown USEC=1798232400000000', 'shutdown MODE=reboot']
+    })
+
+    expect(verdict).toMatchObject({
+      well: false,
+      saw: 'm2 has a reboot scheduled for 2026-12-25 21:00 UTC',
+      remedy: 'cancel it:  dcosctl node exec m2 --sudo -- shutdown -c',
+    })
+  })
+
   test('a warning does not, but it is said, and so is what could not be measured', async () => {
     const verdict = await ask(fake => {
       fake.node('m1').freeKib = 600_000

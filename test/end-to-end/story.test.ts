@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { planDifferences } from '../../src/plan/compare.ts'
 import { until } from '../lab/deadline.ts'
 import { parseProfiles } from '../lab/host-profiles.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
@@ -125,6 +126,20 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
     expect(await mesosStarts()).toEqual(before)
     for (const node of Object.keys(before))
       expect(await onNode(lab, node, 'ls /var/lib/dcosctl; systemctl list-units --all'), node).not.toContain(run)
+  })
+
+  test('a scheduled reboot of a master is named until it is cancelled, and a saved plan stays the same', async () => {
+    await onNode(lab, 'm2', 'shutdown -r +20')
+
+    const check = await operator.dcosctl(['check', '--before', 'upgrade'])
+    const plan = await dcosctl('upgrade', '--plan', '--json')
+    await dcosctl('node', 'exec', 'm2', '--sudo', '--', 'shutdown', '-c')
+
+    expect([check.exit, check.stderr]).toEqual([3, expect.stringContaining('node exec m2 --sudo -- shutdown -c')])
+    expect(plan).toMatch(/m2 has a reboot scheduled for [\d-]+ [\d:]+ UTC/)
+    const after = await dcosctl('upgrade', '--plan', '--json')
+    expect(after).not.toContain('reboot scheduled')
+    expect(planDifferences(JSON.parse(plan), JSON.parse(after))).toEqual([])
   })
 
   test('a reader that has enough hides no exit code, and ends a command that has no end', async () => {

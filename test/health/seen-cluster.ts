@@ -118,6 +118,7 @@ export const healthy: Seen = {
   flags: { quorum: '3', authenticate_http_readwrite: 'true', authorizers: 'com_mesosphere_dcos_SecurityAuthorizer' },
   host: {
     brokenSwap: undefined,
+    reboots: [],
     systemd: 219,
     clock: { isInSync: true, says: 'in sync' },
     os: 'centos',
