@@ -55,6 +55,7 @@ const networkTroubles = new Set([
   'ENETUNREACH',
   'EPIPE',
   'TimeoutError',
+  'StoreSilentError',
   'NetworkingError',
 ])
 

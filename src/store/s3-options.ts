@@ -7,6 +7,7 @@ import { agentFor, type Outbound } from '../http/outbound.ts'
 import { logRequests } from './s3-log.ts'
 import { retrying, type S3Patience, usualPatience } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'
+import { sendUnlessSilent } from './s3-silence.ts'
 
 export type Sdk = typeof sdk
 
@@ -76,6 +77,7 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
       throwOnRequestTimeout: true,
     },
   })
+  limitSilence(client, patience)
   logRequests(client, options.bucket)
   if (usesMd5(options)) {
     client.middlewareStack.add(
@@ -87,6 +89,15 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
     )
   }
   return client
+}
+
+function limitSilence({ config: { requestHandler } }: S3Client, patience: S3Patience): void {
+  const handle = requestHandler.handle.bind(requestHandler)
+  requestHandler.handle = (request: { hostname: string; port?: number; method: string }, options?: object) =>
+    sendUnlessSilent(`${request.hostname}:${request.port}`, patience, abortSignal =>
+      // An upload may take any time, as long as it moves.
+      handle(request, { ...options, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
+    )
 }
 
 /**

@@ -12,7 +12,9 @@ export interface S3Patience {
   readonly connectWithin: number
   /** The longest silence in either direction. */
   readonly idleWithin: number
-  /** From the first byte of a request to the first of its response. Uploads may be slow. */
+  /** Over all requests and retries. One more attempt may begin within it, and take twice `idleWithin`. */
+  readonly maxSilenceMs: number
+  /** From the first byte of a request to the first of its response. Uploads have no such limit. */
   readonly answerWithin: number
   /** Including the first one. */
   readonly attempts: number
@@ -28,6 +30,7 @@ export interface S3Patience {
 export const usualPatience: S3Patience = {
   connectWithin: 10_000,
   idleWithin: 60_000,
+  maxSilenceMs: 140_000,
   answerWithin: 15 * 60_000,
   attempts: 6,
   firstPause: 300,

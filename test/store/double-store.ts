@@ -10,6 +10,7 @@ import { type S3Double, type S3DoubleOptions, startS3Double } from './s3-double/
 export const shortPatience: S3Patience = {
   connectWithin: hangLimitMs,
   idleWithin: hangLimitMs,
+  maxSilenceMs: hangLimitMs,
   answerWithin: hangLimitMs,
   attempts: 4,
   firstPause: 8,

@@ -1,0 +1,82 @@
+// Gives up on an S3 server that has gone silent, for all requests of this process at once.
+import { Failed, hasCode } from '../base/errors.ts'
+import type { S3Patience } from './s3-retry.ts'
+
+type Limits = Pick<S3Patience, 'idleWithin' | 'maxSilenceMs'>
+
+/** The SDK does not retry it. */
+export class StoreSilentError extends Failed {
+  override name = 'StoreSilentError'
+}
+
+interface Silence {
+  /** The first time-out after the server's last answer. */
+  first: { readonly timedOutAt: number; readonly silentSince: number } | undefined
+  givenUpAt: number | undefined
+  readonly pending: Set<{ readonly startedAt: number; shorten(): void }>
+}
+
+/** By host and port: a backup opens its store several times. */
+const silences = new Map<string, Silence>()
+
+/** Node sees a stalled write only at its second look. A request that is older has moved. */
+const longestStallMs = (idleMs: number): number => 2.1 * idleMs
+
+/** The SDK also calls a reset a TimeoutError. */
+const isTimeout = (error: unknown): boolean =>
+  hasCode(error, 'ETIMEDOUT') ||
+  (error instanceof Error && error.name === 'TimeoutError' && !hasCode(error, 'ECONNRESET', 'EPIPE'))
+
+/**
+ * Sends one attempt of a request. The server is given up when a retry times out and nothing was
+ * answered for `maxSilenceMs`. For as long again, all requests then get a thirtieth of that time
+ * and no retry: enough to clean up. Any answer ends this.
+ */
+export async function sendUnlessSilent<T>(
+  server: string,
+  limits: Limits,
+  send: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const { idleWithin, maxSilenceMs } = limits
+  const silence: Silence = silences.get(server) ?? { first: undefined, givenUpAt: undefined, pending: new Set() }
+  silences.set(server, silence)
+  const isGivenUp = () => silence.givenUpAt !== undefined && performance.now() - silence.givenUpAt < maxSilenceMs
+  const cut = new AbortController()
+  let timer: NodeJS.Timeout | undefined
+  const request = {
+    startedAt: performance.now(),
+    shorten() {
+      clearTimeout(timer)
+      timer = setTimeout(() => isGivenUp() && cut.abort(), maxSilenceMs / 30)
+    },
+  }
+  silence.pending.add(request)
+  if (isGivenUp()) request.shorten()
+  try {
+    const answer = await send(cut.signal)
+    silence.first = undefined
+    silence.givenUpAt = undefined
+    return answer
+  } catch (error) {
+    if (!cut.signal.aborted && !isTimeout(error)) throw error
+    silence.pending.delete(request)
+    const now = performance.now()
+    silence.first ??= { timedOutAt: now, silentSince: Math.max(request.startedAt, now - longestStallMs(idleWithin)) }
+    if (!isGivenUp()) {
+      if (!provesSilence(silence, request.startedAt, limits)) throw error
+      silence.givenUpAt = now
+      for (const other of silence.pending) other.shorten()
+    }
+    throw new StoreSilentError('repeated attempts timed out')
+  } finally {
+    clearTimeout(timer)
+    silence.pending.delete(request)
+  }
+}
+
+function provesSilence({ first, pending }: Silence, startedAt: number, { idleWithin, maxSilenceMs }: Limits): boolean {
+  const now = performance.now()
+  const isRetry = first !== undefined && startedAt >= first.timedOutAt
+  const isAnotherMoving = [...pending].some(other => now - other.startedAt > longestStallMs(idleWithin))
+  return isRetry && now - first.silentSince >= maxSilenceMs && !isAnotherMoving
+}
