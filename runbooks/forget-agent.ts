@@ -3,19 +3,32 @@
 import type { Action } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Acceptance, TimeLimit } from '../src/plan/types.ts'
-import { stage, stages, step } from '../src/plan/words.ts'
+import { gate, stage, stages, step } from '../src/plan/words.ts'
 import { mesosCanSave } from './gates.ts'
 
 export interface ForgetAgentOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly masters: readonly string[]
   readonly agent: Extract<Action, { do: 'mark-agent-gone' }>
+  /** Whether a new leader still waits for it. */
+  readonly isAwaited: boolean
   readonly notes: readonly string[]
   readonly accepted: readonly Acceptance[]
   readonly patience: TimeLimit
 }
 
-export function forgetAgent({ cluster, masters, agent, notes, accepted, patience }: ForgetAgentOptions): DcosPlan {
+/** Mesos' agent_reregister_timeout is ten minutes in DC/OS, and can't be less. */
+const awaitedSeconds = 15 * 60
+
+export function forgetAgent({
+  cluster,
+  masters,
+  agent,
+  isAwaited,
+  notes,
+  accepted,
+  patience,
+}: ForgetAgentOptions): DcosPlan {
   return {
     format: 1,
     runbook: 'forget-agent',
@@ -27,7 +40,19 @@ export function forgetAgent({ cluster, masters, agent, notes, accepted, patience
     notes,
     accepted,
     stages: stages(
-      stage('preflight', 'Check that Mesos can save the change', mesosCanSave(masters, patience)),
+      stage('preflight', 'Check that Mesos can save the change', [
+        ...mesosCanSave(masters, patience),
+        ...(isAwaited
+          ? [
+              gate(
+                'not-awaited',
+                'Mesos no longer waits for the agent',
+                { ask: 'agent-not-awaited', id: agent.id },
+                { ...patience, within: awaitedSeconds, steady: 0 },
+              ),
+            ]
+          : []),
+      ]),
       stage('forget', 'Mark the agent gone', [step('mark-gone', `Mark ${agent.id} gone in Mesos`, agent)]),
     ),
   }

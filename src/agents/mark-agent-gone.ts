@@ -1,10 +1,11 @@
 // Marks an agent gone in Mesos, unless it has come back.
 
 import { Failed } from '../base/errors.ts'
+import { isAwaited } from '../mesos/agents.ts'
 import { markGone } from '../mesos/mark-gone.ts'
 import { registryOf } from '../mesos/registry.ts'
 import { agentFate } from '../survey/agent-fate.ts'
-import { leadingMesos } from '../survey/mesos-leader.ts'
+import { leadingMesos, readAgents } from '../survey/mesos-leader.ts'
 import type { Does } from '../world/does.ts'
 
 export const markAgentGone: Does<'mark-agent-gone'> = {
@@ -17,6 +18,11 @@ export const markAgentGone: Does<'mark-agent-gone'> = {
     if (fate.is === 'alive' || (fate.is === 'unclear' && !mayReturn))
       throw new Failed(`${id} was not marked gone: ${fate.why}`)
     if (fate.is === 'unknown-to-mesos') return `Mesos no longer knows ${id}`
+    const { agents } = await readAgents(world)
+    if (agents.some(agent => agent.id === id && isAwaited(agent)))
+      throw new Failed(
+        `${id} was not marked gone: Mesos has a new leader that still waits for it, so nobody would replace its tasks`,
+      )
     const mesos = await leadingMesos(world)
     await markGone(mesos, id)
     const { gone } = await registryOf(mesos)

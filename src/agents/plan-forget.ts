@@ -6,6 +6,7 @@ import { type DcosctlError, refused } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import { isAddress } from '../cluster/node-name.ts'
 import { patienceOf } from '../config/time-limits.ts'
+import { isAwaited } from '../mesos/agents.ts'
 import { marksGoneSince } from '../mesos/mark-gone.ts'
 import { isOlder, masterVersion } from '../mesos/master.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
@@ -43,6 +44,7 @@ export async function planForget(world: World, id: string, flags: ForgetFlags): 
     cluster: world.file.cluster,
     masters: masterNames(world),
     agent: { do: 'mark-agent-gone', id, host, mayReturn: accepted.length > 0 },
+    isAwaited: agent.isAwaited,
     notes: [
       `${agent.says}.`,
       fate.is === 'unclear'
@@ -55,7 +57,7 @@ export async function planForget(world: World, id: string, flags: ForgetFlags): 
   })
 }
 
-type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & { readonly says: string }
+type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & { readonly says: string; readonly isAwaited: boolean }
 
 /** One that Mesos calls unreachable, or that is registered and has lost its connection. */
 async function findAgent(
@@ -64,13 +66,14 @@ async function findAgent(
   lost: readonly UnreachableAgent[],
 ): Promise<AgentToForget | undefined> {
   const unreachable = lost.find(agent => agent.id === id)
-  if (unreachable) return { ...unreachable, says: sayUnreachable(unreachable) }
+  if (unreachable) return { ...unreachable, says: sayUnreachable(unreachable), isAwaited: false }
   const listed = (await readAgents(world)).agents.find(agent => agent.id === id && agent.standing === 'not active')
   if (!listed || !isAddress(listed.address)) return undefined
   const node = nameOfAgent(world, listed)
   return {
     id,
     host: { node, address: listed.address },
+    isAwaited: isAwaited(listed),
     says: `${node} (${plainName(id)}) has lost its connection to Mesos`,
   }
 }

@@ -56,7 +56,7 @@ export async function registeredAgents(master: Service): Promise<readonly MesosA
   const { slaves, recovered_slaves: awaited } = await askBigJson(master, '/slaves', agents)
   // Of these the master lists little more than the name.
   const { agents: kept = [], gone = [] } = awaited.length > 0 ? await registryOf(master) : {}
-  // One that is marked gone stays among them until the next change of leader (seen on Mesos 1.11).
+  // One that is marked gone stays among them until the next change of leader (MESOS-9739).
   const goneIds = new Set(gone.map(({ id }) => id))
   const deactivated = new Set(kept.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
   return [
@@ -77,6 +77,9 @@ export async function registeredAgents(master: Service): Promise<readonly MesosA
       })),
   ]
 }
+
+/** Whether the leader knows it only from the registry, and waits for it to register again. */
+export const isAwaited = ({ used }: MesosAgent): boolean => used === null
 
 /** `slave(1)@10.0.0.5:5051` → `10.0.0.5`. */
 const addressOfPid = (pid: string): string => /@([^@]+):\d+$/.exec(pid)?.[1] ?? pid

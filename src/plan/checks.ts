@@ -81,6 +81,7 @@ export const check = z.discriminatedUnion('ask', [
   z.strictObject({ ask: z.literal('agent-joined'), node: nodeName }),
   /** Overlay log, CockroachDB and etcd. If these are all masters, no copy is missing. */
   z.strictObject({ ask: z.literal('databases-healthy'), masters: names }),
+  z.strictObject({ ask: z.literal('agent-not-awaited'), id: mesosId }),
   z.strictObject({ ask: z.literal('agent-registered'), node: nodeName, id: mesosId }),
   z.strictObject({
     ask: z.literal('agent-standing'),

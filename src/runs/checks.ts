@@ -4,6 +4,7 @@ import { appsSettled } from '../apps/deploy/apps-settled.ts'
 import { getsTraffic } from '../apps/deploy/gets-traffic.ts'
 import { operatorAgrees } from '../apps/deploy/operator-agrees.ts'
 import { agentJoined } from '../checks/agent-joined.ts'
+import { agentNotAwaited } from '../checks/agent-not-awaited.ts'
 import { agentRegistered } from '../checks/agent-registered.ts'
 import { agentStanding } from '../checks/agent-standing.ts'
 import { agentsRegistered } from '../checks/agents-registered.ts'
@@ -55,6 +56,7 @@ export const checkers: Checkers<Check, World> = {
   'node-is-well': nodeIsWell,
   'attributes-kept': attributesKept,
   'agent-registered': agentRegistered,
+  'agent-not-awaited': agentNotAwaited,
   'agent-joined': agentJoined,
   'databases-healthy': databasesHealthy,
   'agent-standing': agentStanding,

@@ -20,6 +20,7 @@ import { once } from '../../src/store/bytes.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { verdictOf } from '../checks/verdict.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
+import { contextOf } from '../restore/restore-backup.ts'
 import { scratch } from '../scratch.ts'
 import { everyPart } from '../security/every-part.ts'
 import { ownKey } from '../signing.ts'
@@ -177,6 +178,23 @@ describe('agent forget', () => {
       'a3 (68f22737-S2) has lost its connection to Mesos. It may still run tasks',
     )
     expect((await planForget(fake.world, '68f22737-S2', accepted)).accepted).toHaveLength(1)
+  })
+
+  test('an agent that a new leader still waits for is not marked gone before that wait is over', async () => {
+    const fake = wiped()
+    Object.assign(fake.agent('a3'), { awaited: true })
+    fake.node('a3').reachable = false
+    const [wait, mark] = (await planForget(fake.world, '68f22737-S2', accepted)).stages
+      .flatMap(({ parts }) => parts)
+      .slice(-2)
+    if (wait?.kind !== 'gate' || mark?.kind !== 'step' || mark.action.do !== 'mark-agent-gone')
+      throw new Error('another plan')
+
+    expect(await verdictOf(fake, wait.check)).toMatchObject({ well: false, saw: 'the new leader still waits for it' })
+    await expect(markAgentGone.perform(mark.action, fake.world, contextOf())).rejects.toThrow(
+      'nobody would replace its tasks',
+    )
+    expect(fake.gone).toEqual([])
   })
 
   test.each([

@@ -31,7 +31,13 @@ const gates: readonly Check[] = [
 ]
 
 /** They ask no port, so they may pass while scripts still run. */
-const askedByScripts: readonly Check['ask'][] = ['one-version', 'node-is-well', 'script-reachable', 'ready-for-swap']
+const askedByScripts: readonly Check['ask'][] = [
+  'one-version',
+  'node-is-well',
+  'script-reachable',
+  'ready-for-swap',
+  'no-running-step',
+]
 
 const aFact = /not running|nothing listens|no quorum|not in the quorum|is down|does not answer|in use/i
 const closedPort = 1

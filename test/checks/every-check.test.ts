@@ -59,6 +59,7 @@ const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
   'member-is-filled': { ask: 'member-is-filled', node: 'm1', others: ['m2', 'm3'] },
   'service-answers': { ask: 'service-answers', node: 'm1', service: 'marathon', answers: true },
   'no-running-step': { ask: 'no-running-step', except: 'a1' },
+  'agent-not-awaited': { ask: 'agent-not-awaited', id: '68f22737-S1' },
   'marathon-answers': { ask: 'marathon-answers' },
 }
 const checks = Object.values(every)

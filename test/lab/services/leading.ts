@@ -105,7 +105,8 @@ export class Leading {
   async markGone(id: string): Promise<void> {
     await this.#store(markGone(id, now()))
     this.#agentLinks.get(id)?.close()
-    for (const known of [this.#agents, this.#recovered, this.#unreachable]) known.delete(id)
+    // Mesos goes on waiting for a recovered one (MESOS-9739).
+    for (const known of [this.#agents, this.#unreachable]) known.delete(id)
     for (const task of this.#tasks.values()) if (task.agentId === id) this.#tasks.delete(task.id)
   }
 
@@ -235,7 +236,7 @@ export class Leading {
   }
 
   #giveUpRecovered(): void {
-    for (const id of this.#recovered.keys()) void this.#giveUp(id)
+    for (const id of this.#recovered.keys()) if (!isGone(this.#setup.registrar.value ?? {}, id)) void this.#giveUp(id)
   }
 
   async #giveUp(id: string): Promise<void> {

@@ -411,6 +411,10 @@
   .: object
   .ask: '"agent-joined"'
   .node: string
+<check agent-not-awaited>:
+  .: object
+  .ask: '"agent-not-awaited"'
+  .id: string
 <check agent-registered>:
   .: object
   .ask: '"agent-registered"'
@@ -841,14 +845,14 @@
   .text: string
 <gate>:
   .: object
-  .check: <check agent-joined> | <check agent-registered> | <check agent-standing> | <check agents-registered> | <check
-    all-serving> | <check apps-no-worse> | <check apps-settled> | <check as-before> | <check attributes-kept> | <check
-    backup-fresh> | <check databases-healthy> | <check gets-traffic> | <check hosts-ready> | <check marathon-answers> |
-    <check member-is-filled> | <check members-ready> | <check no-deployments> | <check no-running-step> | <check
-    node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> | <check others-are-well> |
-    <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check registrar-recovered> | <check
-    restored-data-serves> | <check script-reachable> | <check service-answers> | <check store-writable> | <check
-    subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
+  .check: <check agent-joined> | <check agent-not-awaited> | <check agent-registered> | <check agent-standing> | <check
+    agents-registered> | <check all-serving> | <check apps-no-worse> | <check apps-settled> | <check as-before> | <check
+    attributes-kept> | <check backup-fresh> | <check databases-healthy> | <check gets-traffic> | <check hosts-ready> |
+    <check marathon-answers> | <check member-is-filled> | <check members-ready> | <check no-deployments> | <check
+    no-running-step> | <check node-is-well> | <check one-mesos-leader> | <check one-version> | <check operator-agrees> |
+    <check others-are-well> | <check others-can-fill> | <check plans-complete> | <check ready-for-swap> | <check
+    registrar-recovered> | <check restored-data-serves> | <check script-reachable> | <check service-answers> | <check
+    store-writable> | <check subtree-as-backup> | <check zookeeper-at-rest> | <check zookeeper-quorum> | object
   .check.ask: string
   .id: string
   .kind: '"gate"'
