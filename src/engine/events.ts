@@ -33,9 +33,9 @@ const stop = z.object({
   remedy: text.exactOptional(),
   /** In doubt: the step can repair what it left (`run resolve PART --as repair`). */
   canRepair: z.literal(true).exactOptional(),
-  /** The step has not failed: it goes on, and this is what to type about it. */
+  /** The step has not failed: it goes on, or another one does on its node, and this is what to type about it. */
   stillRuns: z.array(text).exactOptional(),
-  /** Nodes of the plan that the cluster missed then, but had not given up for good. */
+  /** Nodes that the cluster missed then, but had not given up for good. */
   absent: z.array(z.object({ node, id: text })).exactOptional(),
 })
 export type Stop = Immutable<z.infer<typeof stop>>

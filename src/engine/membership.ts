@@ -42,7 +42,7 @@ async function findAndDrop({ ports, state, stopping, record }: Drive): Promise<r
   const answer = await unlessAborted(ports.membership.findMissing(state.plan, ports.world), stopping).catch(
     () => undefined,
   )
-  const missing = (answer?.got ?? []).filter(({ node }) => !state.dropped.has(node))
+  const missing = (answer?.got ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
   const gone = missing.filter(({ isGone }) => isGone)
   if (gone.length > 0) await record(...gone.map(({ node, id }) => ({ event: 'node-dropped', node, id }) as const))
   return missing.filter(({ isGone }) => !isGone)

@@ -8,40 +8,47 @@ import type { Action, UpgradeScript } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { rollingsOf } from '../plan/estimate.ts'
-import { discoverAgents, leadingMesos, type NamedAgent, readAgents } from '../survey/mesos-leader.ts'
+import { discoverAgents, leadingMesos, type NamedAgent, nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
 import { askNode } from '../survey/node.ts'
 import { forgetSharedAnswers } from '../survey/shared-answer.ts'
+import { findLostAgents } from '../survey/unreachable-agents.ts'
 import type { World } from '../world/world.ts'
 
 export const membership: Membership<Action, Check, World> = {
   async findMissing(plan, world) {
     const planned = plannedAgents(plan)
-    if (planned.length === 0) return []
-    const { agents } = await readAgents(world)
+    if (!planned) return []
+    const { agents, unreachable } = await readAgents(world)
     const up = new Set(agents.flatMap(({ id, standing }) => (standing === 'not active' ? [] : [id])))
     const missing = planned.filter(({ id }) => !up.has(id))
-    if (missing.length === 0) return []
-    const gone = new Set((await registryOf(await leadingMesos(world))).gone.map(({ id }) => id))
-    return missing.map(({ node, id }): MissingNode => ({ node, id, isGone: gone.has(id) }))
+    const gone = missing.length === 0 ? [] : (await registryOf(await leadingMesos(world))).gone
+    const goneIds = new Set(gone.map(({ id }) => id))
+    // Those that the plan does not know hold up its gates all the same.
+    const plannedIds = new Set(planned.map(({ id }) => id))
+    const others = [
+      ...agents.filter(({ id }) => !up.has(id)).map(agent => ({ node: nameOfAgent(world, agent), id: agent.id })),
+      ...(unreachable > 0 ? await findLostAgents(world) : []),
+    ].filter(({ id }) => !plannedIds.has(id))
+    return [...missing, ...others].map(({ node, id }): MissingNode => ({ node, id, isGone: goneIds.has(id) }))
   },
 
   async findBehind(plan, world) {
     const script = scriptOf(plan)
     if (!script) return []
     forgetSharedAnswers(world)
-    const planned = new Set(plannedAgents(plan).map(({ id }) => id))
+    const planned = new Set(plannedAgents(plan)?.map(({ id }) => id))
     const newcomers = (await discoverAgents(world)).filter(({ id }) => !planned.has(id))
     const byName = [...new Map(newcomers.map(agent => [agent.name, agent])).values()]
     return (await mapParallel(byName, nodesAtOnce, agent => compareWithScript(world, agent, script))).flat()
   },
 }
 
-/** Only plans that go from node to node lose some. A reinstallation itself marks old ids gone. */
-function plannedAgents(plan: DcosPlan): readonly { readonly node: string; readonly id: string }[] {
-  if (rollingsOf(plan).length === 0) return []
-  return plan.stages
+/** Undefined unless the plan goes from node to node and compares the agents. A reinstallation itself marks old ids gone. */
+function plannedAgents(plan: DcosPlan): readonly { readonly node: string; readonly id: string }[] | undefined {
+  const baselines = plan.stages
     .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? part.check.baseline.agents : []))
+    .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : []))
+  return rollingsOf(plan).length > 0 && baselines.length > 0 ? baselines.flatMap(({ agents }) => agents) : undefined
 }
 
 /** Of an upgrade or a new configuration. */

@@ -20,13 +20,13 @@ export function adviceOnMissingAgents(
   stop: Stop,
   state: RunState,
 ): { readonly next: readonly string[]; readonly explainsPause: boolean } {
-  const absent = (stop.absent ?? []).filter(({ node }) => !state.dropped.has(node))
+  const absent = (stop.absent ?? []).filter(({ node, id }) => state.dropped.get(node) !== id)
   const canBeHeld = (node: NodeName) =>
     !state.held.has(node) && ['waiting', 'stopped'].includes(laneOf(state, node)?.is ?? '')
   const aboutAbsent = absent
     .slice(0, maxNamed)
     .flatMap(({ node, id }) => [
-      `if ${node} is gone for good, it leaves the run:  dcosctl agent forget ${quoteIfNeeded(id)} --accept agent-may-return --reason '…'`,
+      `if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  dcosctl agent forget ${quoteIfNeeded(id)} --accept agent-may-return --reason '…'`,
       ...(canBeHeld(node) ? [`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
     ])
   const atRolling = rollingsOf(state.plan).find(({ id }) => id === stop.part)

@@ -43,6 +43,14 @@ export async function unreachableAgents(world: World, identity?: string): Promis
   })
 }
 
+/** The unreachable agents that nobody has drained. One whose host is not known goes by its id. */
+export const findLostAgents = async (
+  world: World,
+): Promise<readonly { readonly node: NodeName; readonly id: string }[]> =>
+  (await unreachableAgents(world))
+    .filter(({ deactivated }) => !deactivated)
+    .map(({ id, host }) => ({ node: 'node' in host ? host.node : plainName(id), id }))
+
 interface Remembered {
   readonly known: ReadonlyMap<string, string>
   /** Why the backups could not be read. */

@@ -1,0 +1,31 @@
+// Agents that are down hold up a run, whether its plan knows them or not.
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { initialState } from '../../src/engine/state.ts'
+import { planRestart } from '../../src/nodes/plan-restart.ts'
+import { membership } from '../../src/runs/membership.ts'
+import { nextWhenPaused } from '../../src/runs/outcome.ts'
+import { forgetSharedAnswers } from '../../src/survey/shared-answer.ts'
+import { fakeWorld } from '../fake-world.ts'
+import { scratch } from '../scratch.ts'
+
+beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', scratch()))
+afterEach(() => void vi.unstubAllEnvs())
+
+test('a pause offers to remove agents that are down and not in the plan, but not drained ones', async () => {
+  const fake = fakeWorld()
+  const plan = await planRestart(fake.world, { names: ['a1'], reason: 'test' }, 'ann')
+  const since = '2026-11-20T02:11:00Z'
+  fake.agent('a2').active = false
+  fake.lost.push({ id: 'S8', since }, { id: 'S9', since, deactivated: true })
+  forgetSharedAnswers(fake.world)
+
+  const absent = await membership.findMissing(plan, fake.world)
+
+  const by = { user: 'ann', host: 'control', pid: 1, token: 1 }
+  const state = initialState({ event: 'run-started', run: 'r1', plan, by })
+  const next = nextWhenPaused({ part: 'preflight/agents-registered', why: 'gate', reason: '', absent }, state)
+  expect(next.filter(point => point.includes('agent forget'))).toEqual([
+    "if a2 is gone for good, remove its id:  dcosctl agent forget 68f22737-S1 --accept agent-may-return --reason '…'",
+    "if S8 is gone for good, remove its id:  dcosctl agent forget S8 --accept agent-may-return --reason '…'",
+  ])
+})
