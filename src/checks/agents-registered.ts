@@ -8,6 +8,7 @@ import { refusedAgents } from '../survey/refused-agents.ts'
 import { forgetAdvice, sayUnreachable, type UnreachableAgent, unreachableAgents } from '../survey/unreachable-agents.ts'
 import type { World } from '../world/world.ts'
 import type { Ask } from './checker.ts'
+import { adviseOnLostAgents } from './lost-agent-advice.ts'
 
 export const agentsRegistered: Ask<'agents-registered'> = async (
   { wanted: asked },
@@ -37,7 +38,7 @@ export const agentsRegistered: Ask<'agents-registered'> = async (
   const noHost = unreachable - unseen.length
   if (missing.length === 0 && lost.length === 0 && noHost <= 0)
     return { well: true, saw: [`${active.size} active`, sayDeactivated(named)].filter(Boolean).join('; '), wanted }
-  const refused = await refusedAgents(world, missing)
+  const [refused, leftDown] = await Promise.all([refusedAgents(world, missing), adviseOnLostAgents(world, lost)])
   const isExplained = (name: NodeName) =>
     refused.some(({ node }) => node === name) || lost.some(agent => nodeOf(agent) === name)
   const others = missing.filter(name => !isExplained(name))
@@ -49,7 +50,7 @@ export const agentsRegistered: Ask<'agents-registered'> = async (
   const isOnlyInFile = asked === 'all-known' && unreachable === 0 && !named.some(({ name }) => name === first)
   const ifRetired = isOnlyInFile ? `if ${first} is retired, remove it from \`nodes\` in the cluster file; else ` : ''
   const check = first === undefined ? undefined : `${ifRetired}${restartOn(first, 'agent')}`
-  const remedy = refused[0]?.remedy ?? (others.length > 0 ? check : (forgetAdvice(lost) ?? check))
+  const remedy = refused[0]?.remedy ?? leftDown ?? (others.length > 0 ? check : (forgetAdvice(lost) ?? check))
   const none = unreachable > 0 ? `${wanted}, none unreachable` : wanted
   return { well: false, saw: said.join('; '), wanted: none, ...(remedy && { remedy }) }
 }

@@ -7,7 +7,7 @@ export const startServices = 'systemctl daemon-reload && systemctl start --no-bl
 
 /** For a node that no run is repairing. A reboot does not help: at best it finishes the installation, and starts nothing. */
 export const finishAdvice =
-  'if you upgraded it without dcosctl, see "An installation was interrupted" in runbooks/troubleshooting.md; else continue:  dcosctl run resume'
+  'see "An installation was interrupted" in runbooks/troubleshooting.md; if the upgrade that did it is only paused, continue it:  dcosctl run resume'
 
 /**
  * `isTorn`: an installation was cut off. `isUnmoved`: before it moved anything, so pkgpanda can begin again.

@@ -14,6 +14,7 @@ import { statusOfCluster } from '../../src/health/status.ts'
 import { statusPage } from '../../src/health/status-page.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 import { gate, stage } from '../../src/plan/words.ts'
+import { startStep } from '../../src/ssh/node-step.ts'
 import { ageFor } from '../../src/store/age.ts'
 import { backupWriter, type Encryption } from '../../src/store/backup-writer.ts'
 import { once } from '../../src/store/bytes.ts'
@@ -116,6 +117,20 @@ describe('the check names the host and both ids', () => {
       saw: `a2 (${oldId}) is unreachable since 2026-11-20T02:11Z`,
       remedy: expect.stringContaining('journalctl'),
     })
+  })
+
+  test('one that an upgrade has left half installed is not to be restarted', async () => {
+    await upgradedBefore()
+    const fake = wiped()
+    fake.agents.splice(1, 1)
+    const a2 = fake.node('a2')
+    a2.swap = 'install_progress'
+
+    expect((await agentsRegistered(fake)).remedy).toMatch(
+      /^a2 is half installed: see "An installation was interrupted"/,
+    )
+    await startStep(a2.host, { run: 'old', part: 'upgrade', script: 'sleep infinity', token: 1 })
+    expect((await agentsRegistered(fake)).remedy).toMatch(/still runs on a2.*systemctl stop dcosctl-old-upgrade/)
   })
 
   test('status says it, too', async () => {
