@@ -9,13 +9,16 @@ export class InDoubt extends Failed {
   override readonly name = 'InDoubt'
   /** The step can repair it, if a person agrees. */
   readonly canRepair: boolean
+  /** Another step runs on its node, and this is what to type about that. */
+  readonly stillRuns: readonly string[] | undefined
 
   constructor(
     message: string,
-    { canRepair = false, ...options }: ErrorOptions & { readonly canRepair?: boolean } = {},
+    { canRepair = false, stillRuns, ...options }: ErrorOptions & Partial<Pick<InDoubt, 'canRepair' | 'stillRuns'>> = {},
   ) {
     super(message, options)
     this.canRepair = canRepair
+    this.stillRuns = stillRuns
   }
 }
 

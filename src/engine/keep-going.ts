@@ -4,7 +4,7 @@ import type { Stop } from './events.ts'
 
 /** Whether it ends the whole run, and is no failure of a part. */
 export const isHalt = ({ why, stillRuns }: Stop): boolean =>
-  why === 'interrupted' || why === 'claim-lost' || stillRuns !== undefined
+  why === 'interrupted' || why === 'claim-lost' || (why === 'step' && stillRuns !== undefined)
 
 /** Runs the parts until one stops. A plan with `keepGoing` tries them all. Returns the first stop, or a halt. */
 export async function runUntilStop<P>(

@@ -1,13 +1,17 @@
 // What the engine needs from outside: performers, checkers, a journal, a clock, the lock.
 import type { ActionData, CheckData, NodeName, PartId, Plan, Rolling, Verdict } from '../plan/types.ts'
-import type { Driver, NodeBehind, RunEvent, TimedEvent } from './events.ts'
+import type { Driver, NodeBehind, RunEvent, Stop, TimedEvent } from './events.ts'
 
 /**
  * What is there before a step. `under-way`: an earlier driver started it, and `perform` follows it.
  * Without `under-way` a resume could not tell whether the gates before the step have to be asked
  * again.
  */
-export type Look = 'absent' | 'in-place' | 'under-way' | { readonly unclear: string; readonly canRepair?: true }
+export type Look =
+  | 'absent'
+  | 'in-place'
+  | 'under-way'
+  | ({ readonly unclear: string } & Pick<Stop, 'canRepair' | 'stillRuns'>)
 
 export interface StepContext {
   readonly run: string

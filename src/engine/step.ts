@@ -34,8 +34,7 @@ export async function runStep(drive: Drive, step: Step): Promise<Stop | undefine
     await drive.record(...started, { event: 'step-finished', part, found: 'in-place', evidence: 'was done already' })
     return undefined
   }
-  if (typeof found.look === 'object' && is !== 'resolved-not-done')
-    return inDoubt(part, found.look.unclear, found.look.canRepair)
+  if (typeof found.look === 'object' && is !== 'resolved-not-done') return inDoubt(part, found.look.unclear, found.look)
 
   if (started.length > 0) await drive.record(...started)
   try {
@@ -74,7 +73,7 @@ async function performIt(drive: Drive, { id: part, title, action }: Step): Promi
     const halted = drive.halted(part)
     if (halted && drive.leaving.aborted) return halted // a resume will look at it
     if (error instanceof StillRunning) return { part, why: 'step', reason: error.message, stillRuns: error.advice }
-    if (error instanceof InDoubt) return inDoubt(part, error.message, error.canRepair)
+    if (error instanceof InDoubt) return inDoubt(part, error.message, error)
     await drive.record({ event: 'step-failed', part, error: because(error) })
     const remedy = remedyOf(error)
     return { part, why: 'step', reason: `${title} failed: ${because(error)}`, ...(remedy && { remedy }) }
@@ -109,7 +108,13 @@ function performerOf<A extends ActionData>({ ports }: { readonly ports: Ports<A>
   return ports.performers[kind]
 }
 
-function inDoubt(part: PartId, reason: string, canRepair = false): Stop {
+function inDoubt(
+  part: PartId,
+  reason: string,
+  { canRepair, stillRuns }: Partial<Pick<InDoubt, 'canRepair' | 'stillRuns'>>,
+): Stop {
+  // No answer helps as long as that step runs.
+  if (stillRuns) return { part, why: 'in-doubt', reason, stillRuns }
   const answers = canRepair ? 'repair' : 'done|not-done'
   return {
     part,

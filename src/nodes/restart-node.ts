@@ -10,7 +10,7 @@ export const restartNode: Does<'restart-node'> = {
   async look({ node }, world, context) {
     const step = await lookAtScript(world, node, context)
     if (step.state === 'running') return 'under-way'
-    if (step.state === 'unclear') return { unclear: step.unclear }
+    if (step.state === 'unclear') return step
     return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
   },
 

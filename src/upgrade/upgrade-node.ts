@@ -21,7 +21,7 @@ export const upgradeNode: Does<'upgrade-node'> = {
   async look({ node, script }, world, context) {
     const step = await lookAtScript(world, node, context)
     if (step.state === 'running') return 'under-way'
-    if (step.state === 'unclear') return { unclear: step.unclear }
+    if (step.state === 'unclear') return step
     const said = await askNode(world, node)
     if (said.brokenSwap) return { unclear: brokenSwap(node, said.brokenSwap), canRepair: true }
     // A boot finishes the installation, but starts nothing.

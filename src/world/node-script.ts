@@ -3,7 +3,7 @@
 import { because } from '../base/errors.ts'
 import { seconds } from '../config/time-limits.ts'
 import { InDoubt, StillRunning } from '../engine/errors.ts'
-import type { StepContext } from '../engine/ports.ts'
+import type { Look, StepContext } from '../engine/ports.ts'
 import { sayRoughly } from '../output/durations.ts'
 import type { NodeName } from '../plan/types.ts'
 import { describeRunningStep, Fenced, ScriptFailed, StepBusy } from '../ssh/errors.ts'
@@ -30,12 +30,13 @@ export async function lookAtScript(
   world: World,
   node: NodeName,
   context: StepContext,
-): Promise<StepState | { readonly state: 'unclear'; readonly unclear: string }> {
+): Promise<StepState | ({ readonly state: 'unclear' } & Exclude<Look, string>)> {
   const host = await world.hosts.host(node)
-  const step = await lookAtStep(host, stepNameOf(world, node, context))
+  const name = stepNameOf(world, node, context)
+  const step = await lookAtStep(host, name)
   if (step.state === 'running') return step
-  const other = await otherRunningStep(host, stepNameOf(world, node, context))
-  return other ? { state: 'unclear', unclear: beside(node, other) } : step
+  const other = await otherRunningStep(host, name)
+  return other ? { state: 'unclear', ...beside(node, name, other) } : step
 }
 
 interface NodeScript {
@@ -67,7 +68,10 @@ export async function scriptEnd(
     return await followStep(reach, name, { say, signal, unreachable, silent, giveUpAfter })
   } catch (error) {
     if (error instanceof Fenced || error instanceof StillRunning || signal.aborted) throw error
-    if (error instanceof StepBusy) throw new InDoubt(beside(node, error.atWork), { cause: error })
+    if (error instanceof StepBusy) {
+      const { unclear, stillRuns } = beside(node, name, error.atWork)
+      throw new InDoubt(unclear, { stillRuns, cause: error })
+    }
     if (error instanceof ScriptFailed && !(await hasStarted(await reach(), name))) throw error
     const what = `${node} can't be reached, and its ${says} may still be running there: ${because(error)}`
     throw new InDoubt(`${what}. \`dcosctl run resume\` checks again`, { cause: error })
@@ -94,9 +98,12 @@ const hasStarted = async (host: Host, name: StepName): Promise<boolean> =>
   !['absent', 'claimed'].includes((await lookAtStep(host, name)).state)
 
 /** An earlier try, whose start or node went out of touch, or a run that was abandoned while its script went on. */
-const beside = (node: string, other: RunningStep): string =>
-  `${describeRunningStep(node, other)}. No second script was started. ` +
-  `Wait until ${other.unit}.service has finished on ${node}, then run \`dcosctl run resume\``
+const beside = (node: NodeName, own: StepName, other: RunningStep) => ({
+  unclear:
+    `${describeRunningStep(node, other)}. No second script was started. ` +
+    `Wait until ${other.unit}.service has finished on ${node}, then run \`dcosctl run resume\``,
+  stillRuns: adviceOnRunningStep({ ...own, ...other, node }),
+})
 
 /** How a script ended that did not end well, with its last output. */
 export function sayEnd(says: string, ended: EndedStep): string {

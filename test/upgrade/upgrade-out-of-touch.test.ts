@@ -89,10 +89,15 @@ describe('a node where the script of a run that was abandoned is still at work',
       'agents/a1/upgrade of run r1 is still running on a1 since 2027-01-15T08:00:00Z. No second script was started. ' +
       'Wait until dcosctl-r1-agents_2fa1_2fupgrade.service has finished on a1, then run `dcosctl run resume`'
 
-    expect(await upgradeNode.look(action, world, next)).toEqual({ unclear: said })
+    const stillRuns = [
+      expect.stringContaining('tail /var/lib/dcosctl/r1/agents_2fa1_2fupgrade/output'),
+      expect.stringContaining('systemctl stop dcosctl-r1-agents_2fa1_2fupgrade.service'),
+    ]
+
+    expect(await upgradeNode.look(action, world, next)).toEqual({ state: 'unclear', unclear: said, stillRuns })
     const performed = upgradeNode.perform(action, world, next)
     await expect(performed).rejects.toThrow(InDoubt)
-    await expect(performed).rejects.toThrow(said)
+    await expect(performed).rejects.toMatchObject({ message: said, stillRuns })
     expect(a1.steps.begun.size).toBe(1)
   })
 

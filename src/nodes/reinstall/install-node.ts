@@ -18,7 +18,7 @@ export const installNode: Does<'install-node'> = {
   async look(action, world, context) {
     const step = await lookAtScript(world, action.node, context)
     if (step.state === 'running') return 'under-way'
-    if (step.state === 'unclear') return { unclear: step.unclear }
+    if (step.state === 'unclear') return step
     return step.state === 'ended' && step.exit === 0 && (await isInstalled(world, action)) ? 'in-place' : 'absent'
   },
 
