@@ -7,7 +7,9 @@ import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
 import type { ActiveLanes } from './lane.ts'
 import { dropWhileWaiting } from './membership.ts'
+import { visitPlan } from './plan-parts.ts'
 import type { Choice, Lanes } from './ports.ts'
+import type { RunState } from './state.ts'
 
 /** `thinkAgain`: a lane ended meanwhile, or nothing new may start. `toRetry`: lanes that stopped before a pause. */
 export async function nextLane(
@@ -46,10 +48,25 @@ export async function nextLane(
 }
 
 async function choose({ ports, state }: Drive, rolling: Rolling, lanes: Lanes): Promise<Choice> {
-  const choice = await ports.choose(rolling, { ...lanes, dropped: state.dropped }, ports.world)
+  const choice = await ports.choose(
+    rolling,
+    { ...lanes, dropped: state.dropped, hasVerified: ask => hasVerified(state, ask) },
+    ports.world,
+  )
   if ('start' in choice && !lanes.waiting.includes(choice.start))
     return { wait: `${choice.start} was chosen, but is not waiting` }
   return choice
+}
+
+function hasVerified({ plan, gates }: RunState, ask: string): boolean {
+  const passed: boolean[] = []
+  visitPlan(plan, {
+    gate({ id, check }) {
+      const gate = check.ask === ask ? gates.get(id) : undefined
+      if (gate?.is === 'passed') passed.push(gate.verdict?.well === true)
+    },
+  })
+  return passed.length > 0 && !passed.includes(false)
 }
 
 function notChosen(error: unknown): { got: Choice } {

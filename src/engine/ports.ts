@@ -73,6 +73,8 @@ export interface Lanes {
   /** They have failed, and may have left a step running. */
   readonly stopped?: readonly NodeName[]
   readonly dropped?: ExcusedNodes['dropped']
+  /** Whether the run has passed gates of this kind, and none of them by an override. */
+  hasVerified?(ask: string): boolean
 }
 
 export interface MissingNode {

@@ -10,6 +10,7 @@ import { findBusyNodes } from '../survey/busy-nodes.ts'
 import { whoLeads } from '../survey/leaders.ts'
 import { nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
 import { formatRunningStep } from '../survey/running-steps.ts'
+import { findLostAgents } from '../survey/unreachable-agents.ts'
 import { masterNames, type World } from '../world/world.ts'
 
 export const choose: Ports<Action, Check, World>['choose'] = async (rolling, lanes, world) => {
@@ -50,10 +51,13 @@ async function chooseLast(node: NodeName, world: World): Promise<Choice> {
  */
 async function asListed(
   { atMost, lanes }: Rolling<Action, Check>,
-  { waiting, underWay, stopped = [], dropped }: Lanes,
+  { waiting, underWay, stopped = [], dropped, hasVerified }: Lanes,
   world: World,
 ): Promise<Choice> {
-  const agents = (await readAgents(world)).agents.map(agent => ({ ...agent, name: nameOfAgent(world, agent) }))
+  const { agents: listed, unreachable } = await readAgents(world)
+  const agents = listed.map(agent => ({ ...agent, name: nameOfAgent(world, agent) }))
+  // Mesos keeps old ids for weeks. A run that was let pass with them could not be told so here.
+  const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findLostAgents(world) : []
   const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // No gate watches a node whose lane has stopped, and it may have come back.
   for (const node of up) clearAbsence(world, node)
@@ -64,7 +68,11 @@ async function asListed(
   const onMaster = steps.find(({ node }) => masterNames(world).includes(node))
   if (onMaster) return { wait: formatRunningStep(onMaster), remedy }
 
-  const known = [...lanes.flatMap(({ node }) => (dropped?.has(node) ? [] : [node])), ...agents.map(({ name }) => name)]
+  const known = [
+    ...lanes.flatMap(({ node }) => (dropped?.has(node) ? [] : [node])),
+    ...agents.map(({ name }) => name),
+    ...lost.map(({ node }) => node),
+  ]
   const down = new Set(known.filter(node => !up.has(node) && !underWay.includes(node)))
   const busy = new Set(steps.map(({ node }) => node))
   // Prefer a node that is down already: upgrading it takes no other agent away.
