@@ -61,9 +61,10 @@ async function asListed(
   const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
   // No gate watches a node whose lane has stopped, and it may have come back.
   for (const node of up) clearAbsence(world, node)
-  const steps = (await findBusyNodes(world, { again: stopped, up })).filter(
-    ({ node }) => !underWay.includes(node) && !dropped?.has(node),
-  )
+  const found = await findBusyNodes(world, { again: stopped, up })
+  const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
+  const steps = found.steps.filter(({ node }) => counts(node))
+  const unknown = found.unknown.filter(counts)
   const remedy = 'see how to wait for it or end it:  dcosctl status'
   const onMaster = steps.find(({ node }) => masterNames(world).includes(node))
   if (onMaster) return { wait: formatRunningStep(onMaster), remedy }
@@ -74,7 +75,7 @@ async function asListed(
     ...lost.map(({ node }) => node),
   ]
   const down = new Set(known.filter(node => !up.has(node) && !underWay.includes(node)))
-  const busy = new Set(steps.map(({ node }) => node))
+  const busy = new Set([...steps.map(({ node }) => node), ...unknown])
   // Prefer a node that is down already: upgrading it takes no other agent away.
   const next = waiting.find(node => down.has(node)) ?? waiting.find(node => !busy.has(node)) ?? waiting[0]
   if (!next) return { wait: 'no node is waiting' }
@@ -84,10 +85,11 @@ async function asListed(
   const others = [...new Set([...down, ...busy])].filter(node => node !== next)
   if (underWay.length + others.length >= atMost) {
     const wait = `at most ${atMost} may be down, and ${listSome([...underWay, ...others])} ${underWay.length + others.length === 1 ? 'is' : 'are'}`
-    const counted = steps.filter(({ node }) => node !== next)
-    return counted.length === 0
-      ? { wait }
-      : { wait: `${wait}: ${listSome(counted.map(formatRunningStep), '; ')}`, remedy }
+    const reasons = [
+      ...steps.filter(({ node }) => node !== next).map(formatRunningStep),
+      ...unknown.filter(node => node !== next).map(node => `can't tell whether a step still runs on ${node}`),
+    ]
+    return reasons.length === 0 ? { wait } : { wait: `${wait}: ${listSome(reasons, '; ')}`, remedy }
   }
   const because = down.has(next) ? 'down already' : 'next in the list'
   return {

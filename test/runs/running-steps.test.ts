@@ -8,6 +8,8 @@ import { explainRunningSteps, findStepsOfLostRun } from '../../src/runs/aftermat
 import { choose } from '../../src/runs/choose-node.ts'
 import { startStep } from '../../src/ssh/node-step.ts'
 import { askNode } from '../../src/survey/node.ts'
+import { forgetSharedAnswers } from '../../src/survey/shared-answer.ts'
+import { updateWatchedAgents } from '../../src/survey/watched-agents.ts'
 import { scriptEnd } from '../../src/world/node-script.ts'
 import { verdictOf } from '../checks/verdict.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
@@ -93,6 +95,29 @@ describe('before an agent goes down', () => {
     expect(await next(fake, ['a1'])).toHaveProperty('wait')
     fake.node('a3').reachable = true
     end()
+    expect(await next(fake, ['a1'])).toMatchObject({ start: 'a1' })
+  })
+
+  test('also one that was not active at the first look, as after a change of leader', async () => {
+    const fake = fakeWorld()
+    await hangOn(fake, 'a3')
+    fake.agent('a3').active = false
+    await next(fake, ['a1'])
+    fake.agent('a3').active = true
+    forgetSharedAnswers(fake.world)
+
+    expect(await next(fake, ['a1'])).toMatchObject({ wait: expect.stringContaining('still runs on a3') })
+  })
+
+  test('and one that can not be asked, if a run has left a step there', async () => {
+    const fake = fakeWorld()
+    await updateWatchedAgents(fake.world, { add: ['a3'] })
+    for (const name of ['a2', 'a3']) fake.node(name).reachable = false
+
+    expect(await next(fake, ['a1'])).toMatchObject({
+      wait: "at most 1 may be down, and a3 is: can't tell whether a step still runs on a3",
+    })
+    fake.node('a3').reachable = true
     expect(await next(fake, ['a1'])).toMatchObject({ start: 'a1' })
   })
 
