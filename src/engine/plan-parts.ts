@@ -64,6 +64,13 @@ export function stepBehind(plan: Plan, gate: PartId): PartId | undefined {
   return steps.get(gate)
 }
 
+/** The gates that `stepBehind` gives this step for, in order. */
+export function gatesBefore(plan: Plan, step: PartId): readonly Gate[] {
+  const gates: Gate[] = []
+  visitPlan(plan, { gate: gate => stepBehind(plan, gate.id) === step && gates.push(gate) })
+  return gates
+}
+
 function stepsBehindGates(plan: Plan): ReadonlyMap<PartId, PartId> {
   const steps = new Map<PartId, PartId>()
   const gates: PartId[] = []

@@ -5,6 +5,9 @@ import { pause, unlessAborted } from './countdown.ts'
 import { contextOf, type Drive } from './driver.ts'
 import { InDoubt, LockLost, StillRunning } from './errors.ts'
 import type { Stop } from './events.ts'
+import { askGates } from './gate.ts'
+import { runUntilStop } from './keep-going.ts'
+import { gatesBefore } from './plan-parts.ts'
 import type { Look, Performer, Ports, StepContext } from './ports.ts'
 import { inPlan } from './state.ts'
 
@@ -26,6 +29,12 @@ export async function runStep(drive: Drive, step: Step): Promise<Stop | undefine
     const reason = `${step.title}: can't tell whether it was done already: ${because(found.failed)}`
     const remedy = remedyOf(found.failed)
     return { part, why: 'step', reason, ...(remedy && { remedy }) }
+  }
+
+  if (found.look === 'absent' && drive.underWay.delete(part)) {
+    // The resume took it for running, and has left out its gates.
+    const gates = gatesBefore(drive.state.plan, part)
+    return (await runUntilStop(drive, gates, gate => askGates(drive, [gate]))) ?? runStep(drive, step)
   }
 
   const { is } = inPlan(drive.state.steps, part)
