@@ -28,6 +28,8 @@ export interface Drive extends ResumeState {
   readonly leaving: AbortSignal
   readonly performing: Set<PartId>
   readonly underWay: Set<PartId>
+  /** In a lane: asked right before a step begins something new. Returns why it may not, if so. */
+  admit?(part: PartId): Promise<Stop | undefined>
 }
 
 export function startDriving(from: RunState, ports: Ports): Drive {

@@ -2,21 +2,20 @@
 import { because } from '../base/errors.ts'
 import { sayTime } from '../plan/say-time.ts'
 import type { NodeName, Rolling } from '../plan/types.ts'
+import type { ActiveLanes } from './active-lanes.ts'
 import { pause, startCountdown, unlessAborted } from './countdown.ts'
 import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
-import type { ActiveLanes } from './lane.ts'
 import { dropWhileWaiting } from './membership.ts'
 import { visitPlan } from './plan-parts.ts'
 import type { Choice, Lanes } from './ports.ts'
 import type { RunState } from './state.ts'
 
-/** `thinkAgain`: a lane ended meanwhile, or nothing new may start. `toRetry`: lanes that stopped before a pause. */
+/** `thinkAgain`: a lane ended meanwhile, or nothing new may start. */
 export async function nextLane(
   drive: Drive,
   rolling: Rolling,
   waiting: readonly NodeName[],
-  toRetry: readonly { readonly node: NodeName }[],
   going: ActiveLanes,
 ): Promise<{ start: NodeName; because: string } | { stop: Stop } | { thinkAgain: true }> {
   const { ports, stopping } = drive
@@ -24,9 +23,9 @@ export async function nextLane(
   let lastSaid: string | undefined
 
   for (;;) {
-    const underWay = [...going.underWay]
-    const stopped = [...going.stopped, ...toRetry].map(({ node }) => node)
-    const choice = await patience.ask(() => choose(drive, rolling, { waiting, underWay, stopped })).catch(notChosen)
+    const lanes = lanesOf(going, waiting)
+    const { underWay } = lanes
+    const choice = await patience.ask(() => choose(drive, rolling, lanes)).catch(notChosen)
     if (!choice || drive.stopping.aborted) return { thinkAgain: true }
     const { got } = choice
     if ('start' in got) return got
@@ -46,6 +45,26 @@ export async function nextLane(
     await patience.wait()
   }
 }
+
+/** Asks the chooser once more. Only one that goes by the list counts the nodes that are down. */
+export async function isStillItsTurn(
+  drive: Drive,
+  rolling: Rolling,
+  node: NodeName,
+  going: ActiveLanes,
+): Promise<boolean> {
+  if (rolling.order !== 'as-listed') return true
+  const patience = startCountdown({ ...rolling.patience, within: 0 }, drive.ports.clock, drive.stopping)
+  const lanes = { ...lanesOf(going, [node]), underWay: [...going.underWay].filter(other => other !== node) }
+  const choice = await patience.ask(() => choose(drive, rolling, lanes)).catch(notChosen)
+  return choice !== undefined && 'start' in choice.got
+}
+
+const lanesOf = ({ underWay, stopped, toRetry }: ActiveLanes, waiting: readonly NodeName[]): Lanes => ({
+  waiting,
+  underWay: [...underWay],
+  stopped: [...stopped, ...toRetry].map(({ node }) => node),
+})
 
 async function choose({ ports, state }: Drive, rolling: Rolling, lanes: Lanes): Promise<Choice> {
   const choice = await ports.choose(

@@ -1,10 +1,11 @@
 // Runs a rolling: canaries one at a time, a soak, then several lanes at once.
 import { sayTime } from '../plan/say-time.ts'
 import type { NodeName, Rolling } from '../plan/types.ts'
+import type { ActiveLanes } from './active-lanes.ts'
 import { pause } from './countdown.ts'
 import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
-import { type ActiveLanes, runLane } from './lane.ts'
+import { runLane } from './lane.ts'
 import { nextLane } from './next-lane.ts'
 import { inPlan, type RollingState, type RunState } from './state.ts'
 
@@ -12,28 +13,28 @@ import { inPlan, type RollingState, type RunState } from './state.ts'
 export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop | undefined> {
   const state = inPlan(drive.state.rollings, rolling.id)
   const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
-  const { underWay, stopped, waiting } = queues(rolling, state, drive.state.held)
-  const going: ActiveLanes = { underWay: new Set(), stopped: [], laneEnded: Promise.withResolvers() }
+  const { underWay, toRetry, waiting } = queues(rolling, state, drive.state.held)
+  const going: ActiveLanes = { underWay: new Set(), stopped: [], toRetry, laneEnded: Promise.withResolvers() }
   let notChosen: Stop | undefined
 
   const start = (node: NodeName, because?: string): void => {
     const lane = inPlan(lanes, node)
     const canary = isCanaryTime(rolling, state)
     going.underWay.add(node)
-    runLane(drive, rolling.id, lane, because, going, canary).then(() => {
+    runLane(drive, rolling, lane, because, going, canary).then(() => {
       going.underWay.delete(node)
       going.laneEnded.resolve()
       going.laneEnded = Promise.withResolvers()
     })
   }
-  const left = (): number => underWay.length + stopped.length + waiting.length
+  const left = (): number => underWay.length + toRetry.length + waiting.length
   let dropsSeen = drive.state.dropped.size
   const removeDropped = (): void => {
     if (dropsSeen === drive.state.dropped.size) return
     dropsSeen = drive.state.dropped.size
     const stays = (node: NodeName) => !drive.state.dropped.has(node)
     for (const nodes of [underWay, waiting]) keepOnly(nodes, stays)
-    for (const lanes of [stopped, going.stopped])
+    for (const lanes of [toRetry, going.stopped])
       keepOnly<{ readonly node: NodeName }>(lanes, ({ node }) => stays(node))
   }
   const mayStart = (): boolean =>
@@ -59,10 +60,10 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
     }
     // A stopped lane goes before new ones. It takes its node down again, so it waits for its turn
     // too.
-    const [again] = stopped
-    const choice = await nextLane(drive, rolling, again ? [again.node] : waiting, stopped, going)
+    const [again] = toRetry
+    const choice = await nextLane(drive, rolling, again ? [again.node] : waiting, going)
     if ('start' in choice && mayStart()) {
-      if (again) stopped.shift()
+      if (again) toRetry.splice(toRetry.indexOf(again), 1)
       else waiting.splice(waiting.indexOf(choice.start), 1)
       start(choice.start, again ? again.because : choice.because)
     } else if ('stop' in choice) notChosen = choice.stop
@@ -85,17 +86,17 @@ function queues(
   heldNodes: ReadonlyMap<NodeName, { readonly by: string; readonly reason: string }>,
 ) {
   const underWay: NodeName[] = []
-  const stopped: { readonly node: NodeName; readonly because: string }[] = []
+  const toRetry: ActiveLanes['toRetry'] = []
   const waiting: NodeName[] = []
   for (const { node } of lanes) {
     const lane = inPlan(state.lanes, node)
     if (lane.is === 'finished' || lane.is === 'dropped') continue
     if (lane.is === 'under-way') underWay.push(node)
     else if (heldNodes.has(node)) continue
-    else if (lane.is === 'stopped') stopped.push({ node, because: `second try; it had failed: ${lane.stop.reason}` })
+    else if (lane.is === 'stopped') toRetry.push({ node, because: `second try; it had failed: ${lane.stop.reason}` })
     else waiting.push(node)
   }
-  return { underWay, stopped, waiting }
+  return { underWay, toRetry, waiting }
 }
 
 function isCanaryTime({ canaries, lanes }: Rolling, { finished, dropped }: RollingState): boolean {

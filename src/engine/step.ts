@@ -45,6 +45,9 @@ export async function runStep(drive: Drive, step: Step): Promise<Stop | undefine
   }
   if (typeof found.look === 'object' && is !== 'resolved-not-done') return inDoubt(part, found.look.unclear, found.look)
 
+  const refusal = found.look === 'under-way' ? undefined : await drive.admit?.(part)
+  if (refusal) return refusal
+
   if (started.length > 0) await drive.record(...started)
   try {
     await unlessAborted(drive.ports.hold.assertHeld(), drive.stopping)
