@@ -60,6 +60,8 @@ export interface FakeNode {
   mesos: 'leading' | 'standby' | 'elected-not-recovered'
   /** `registrar/log/recovered`. */
   recovered: boolean
+  /** Leaves out the hundreds of metrics that no gate reads, for tests that ask very often. */
+  hasFewMetrics?: boolean
   /** `registrar/log/ensemble_size`. */
   logMembers: number
   /** Of Mesos, where it is not the recorded one. */
@@ -382,8 +384,26 @@ const json = (value: unknown): ServiceAnswer => ({
 })
 
 const recordedFolder = new URL('./fixtures/mesos/recorded/', import.meta.url)
-const recorded = (path: string): Readonly<Record<string, unknown>> =>
-  z.record(z.string(), z.unknown()).parse(JSON.parse(readFileSync(new URL(path, recordedFolder), 'utf8')))
+type Recording = Readonly<Record<string, unknown>>
+const recordings = new Map<string, Recording>()
+
+function recorded(path: string): Recording {
+  const recording: Recording = recordings.get(path) ?? JSON.parse(readFileSync(new URL(path, recordedFolder), 'utf8'))
+  recordings.set(path, recording)
+  return recording
+}
+
+function fewMetrics(path: string): Recording {
+  const isRead = (name: string) =>
+    /^registrar\/log\/|^master\/(elected|slaves_|\w+_percent$)|^registrar\/registry_size/.test(name)
+  const few =
+    recordings.get(`few of ${path}`) ??
+    Object.fromEntries(Object.entries(recorded(path)).filter(([name]) => isRead(name)))
+  recordings.set(`few of ${path}`, few)
+  return few
+}
+
+const withSlaves = z.object({ slaves: z.array(z.record(z.string(), z.unknown())) })
 
 const folders = {
   leading: 'steady/leader',
@@ -400,7 +420,7 @@ function mesos(cluster: FakeCluster, node: FakeNode, path: string): ServiceAnswe
   switch (path) {
     case '/metrics/snapshot':
       return json({
-        ...recorded(`${folder}/metrics_snapshot.json`),
+        ...(node.hasFewMetrics ? fewMetrics : recorded)(`${folder}/metrics_snapshot.json`),
         'registrar/log/recovered': node.recovered ? 1 : 0,
         'registrar/log/ensemble_size': node.logMembers,
         'master/uptime_secs': node.uptime,
@@ -444,9 +464,7 @@ function mesos(cluster: FakeCluster, node: FakeNode, path: string): ServiceAnswe
 
 /** The recorded agents' other fields stay as they were; who they are comes from the test. */
 function agentsIn({ agents, unreachableAgents }: FakeCluster) {
-  const [model] = z
-    .object({ slaves: z.array(z.record(z.string(), z.unknown())) })
-    .parse(recorded('steady/leader/state.json')).slaves
+  const [model] = withSlaves.parse(recorded('steady/leader/state.json')).slaves
   const slaves = agents.map(({ id, hostname, address, active, drain, deactivated, reserved = [] }) => ({
     ...model,
     id,
@@ -461,9 +479,7 @@ function agentsIn({ agents, unreachableAgents }: FakeCluster) {
 }
 
 const inBrief = ({ agents }: FakeCluster) => {
-  const { slaves } = z
-    .object({ slaves: z.array(z.record(z.string(), z.unknown())) })
-    .parse(recorded('steady/leader/state-summary.json'))
+  const { slaves } = withSlaves.parse(recorded('steady/leader/state-summary.json'))
   return { slaves: agents.map(({ id, hostname }) => ({ ...slaves[0], id, hostname })) }
 }
 
@@ -548,14 +564,17 @@ function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): Servi
   if (isReserving(type)) return reserve(cluster, type, call)
   if (isDraining(type))
     return changeStanding(cluster, type, textAt(objectAt(objectAt(call, type.toLowerCase()), 'agent_id'), 'value'))
-  const id = markAgentGone.parse(JSON.parse(body)).mark_agent_gone.agent_id.value
+  markGone(cluster, markAgentGone.parse(JSON.parse(body)).mark_agent_gone.agent_id.value)
+  return { status: 200, headers: {}, body: Buffer.alloc(0) }
+}
+
+export function markGone(cluster: FakeCluster, id: string): void {
   const at = cluster.lost.findIndex(lost => lost.id === id)
   if (at >= 0) cluster.lost.splice(at, 1)
   const listed = cluster.agents.findIndex(agent => agent.id === id)
   // Real Mesos goes on listing one that it has awaited since a change of leader.
   if (listed >= 0 && !cluster.agents[listed]?.awaited) cluster.agents.splice(listed, 1)
   cluster.gone.push(id)
-  return { status: 200, headers: {}, body: Buffer.alloc(0) }
 }
 
 /** `/slaves` of a leader, as recorded in agent_away_after_failover. */

@@ -15,9 +15,12 @@ import type { FakeNode } from './fake-node.ts'
 export interface FakeStep {
   /** As it came on stdin. */
   readonly script: string
-  state: 'running' | 'ended' | 'lost'
+  /** `lost`: the node was started anew under it. `stopped`: by `systemctl stop`. */
+  state: 'running' | 'ended' | 'lost' | 'stopped'
   exit: number
   output: string
+  /** In seconds since 1970. Without them the node does not say how old or how silent the step is. */
+  times?: { readonly startedAt: number; printedAt: number }
 }
 
 /** What becomes of a script once it is started. */
@@ -33,6 +36,8 @@ export interface Script {
 /** Which question is lost on the way: the node has heard it, the answer never comes. */
 export type Lost = 'look' | 'start' | 'follow'
 
+export const nowSeconds = (): number => Math.floor(Date.now() / 1000)
+
 export class FakeSteps {
   /** By the step's folder on the node. */
   readonly begun = new Map<string, FakeStep>()
@@ -43,6 +48,8 @@ export class FakeSteps {
   /** What the probe fails with. */
   problem: string | undefined
   becomes: Script = { exit: 0, output: 'done\n' }
+  /** Instead of `becomes`: carries out each script in its own time, whether anybody follows it or not. */
+  onStart: ((step: FakeStep, unit: string) => void) | undefined
 
   /** Undefined for a script that has nothing to do with steps. */
   answer(node: FakeNode, script: string, { args = [], stdin }: RunOptions): string | undefined {
@@ -61,7 +68,7 @@ export class FakeSteps {
       const [base = '', , folder = '', unit = ''] = args
       const busy = this.begun.has(folder) ? '' : this.#other(base, unit)
       if (busy) return this.#sent(node, 'start', busy)
-      const start = this.#start(folder, Buffer.from(stdin ?? []).toString('utf8'))
+      const start = this.#start(folder, unit, Buffer.from(stdin ?? []).toString('utf8'))
       return this.#sent(node, 'start', `start=${start}\n${this.#look(folder)}`)
     }
     if (script === followScript) return this.#sent(node, 'follow', this.#follow(node, args[0] ?? '', Number(args[2])))
@@ -83,23 +90,26 @@ export class FakeSteps {
 
   /** Names a running step of another unit, as the node does. */
   #other(base: string, unit: string): string {
-    for (const [folder, { state }] of this.begun) {
+    for (const [folder, { state, times }] of this.begun) {
       const place = folder.slice(base.length + 1)
       const its = `dcosctl-${place.replace('/', '-')}`
-      if (state === 'running' && its !== unit) return `busy=${its} ${place} 1800000000\n`
+      if (state !== 'running' || its === unit) continue
+      return `busy=${its} ${place} ${times ? `${times.startedAt} ${nowSeconds()} ${times.printedAt}` : 1800000000}\n`
     }
     return ''
   }
 
-  #start(folder: string, script: string): 'begun' | 'found' {
+  #start(folder: string, unit: string, script: string): 'begun' | 'found' {
     if (this.begun.has(folder)) return 'found'
-    this.begun.set(folder, { script, state: 'running', exit: 0, output: '' })
+    const step: FakeStep = { script, state: 'running', exit: 0, output: '' }
+    this.begun.set(folder, step)
+    this.onStart?.(step, unit)
     return 'begun'
   }
 
   #follow(node: FakeNode, folder: string, offset: number): string {
     const step = this.begun.get(folder)
-    if (step?.state === 'running') this.#goOn(node, step)
+    if (step?.state === 'running' && !this.onStart) this.#goOn(node, step)
     const rest = Buffer.from(step?.output ?? '').subarray(offset)
     return `${this.#look(folder)}${rest.toString('base64')}\n`
   }
@@ -124,6 +134,7 @@ export class FakeSteps {
       lines.push('folder=there', `started=${step.state === 'lost' ? 'boot-1' : 'boot-2'} none 7 1800000000`)
       if (step.state === 'ended') lines.push(`exit=${step.exit}`)
       lines.push(`output=${Buffer.byteLength(step.output)}`)
+      if (step.times && step.state !== 'ended') lines.push(`silent=${nowSeconds() - step.times.printedAt}`)
     }
     return `${lines.join('\n')}\nend=look\n`
   }

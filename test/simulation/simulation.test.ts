@@ -1,0 +1,30 @@
+// The simulation replaces the clocks of its process, so it runs in one of its own.
+// @module-tag slow
+import { execFile } from 'node:child_process'
+import { expect, test } from 'vitest'
+
+const play = (seeds: string) =>
+  new Promise<string>(resolve =>
+    execFile(process.execPath, [`${import.meta.dirname}/main.ts`, seeds], (_error, stdout, stderr) =>
+      resolve(stdout + stderr),
+    ),
+  )
+
+const toReach = [
+  ...['joins', 'is terminated', 'is unreachable', 'boots', 'leads mesos', 'script wakes up', 'script stopped, torn'],
+  ...['kill', 'run abandon', 'run hold', 'run release', 'run resolve', 'agent forget', 'node restart', 'exit 3'],
+]
+
+test('no invariant breaks in 300 seeds', { tags: ['long'] }, async () => {
+  const lines = (await play('1-300')).trimEnd().split('\n')
+
+  expect(lines.filter(line => !line.startsWith('reached ')).join('\n')).toBe('0 of 300 seeds failed')
+  expect(toReach.filter(kind => !lines.some(line => line.startsWith(`reached ${kind}:`)))).toEqual([])
+})
+
+test('a seed plays the same each time, but for the random end of the names of runs', async () => {
+  const [first, second] = (await Promise.all([play('53'), play('53')])).map(text => text.replaceAll(/Z-\w{4}/g, 'Z'))
+
+  expect(first).toContain('The faults have ended.')
+  expect(second).toBe(first)
+})
