@@ -27,9 +27,13 @@ export const nodeIsWell: Ask<'node-is-well'> = async ({ node, role, version, pac
     wrong.push(...failedChecks(ran.stdout))
     if (!hasChecks(ran.stdout)) passed = 'this release has no checks of its own'
   }
+  // A script of an abandoned upgrade may have ended since the plan was made. No waiting undoes that.
+  const hasOtherVersion = said.version !== undefined && said.version !== version && !said.brokenSwap
   const remedy = isDown
     ? restartOn(node, unit)
-    : `look for the reason:  ${asRootOn([node], 'journalctl -n 30 -b -p warning')}`
+    : hasOtherVersion
+      ? `the plan no longer fits ${node}; end this run, and start a new one:  dcosctl run abandon --reason '…'`
+      : `look for the reason:  ${asRootOn([node], 'journalctl -n 30 -b -p warning')}`
   return wrong.length === 0
     ? { well: true, saw: `DC/OS ${version}, ${passed}`, wanted }
     : { well: false, saw: wrong.join('; '), wanted, remedy }

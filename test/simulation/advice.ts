@@ -62,6 +62,7 @@ const rules: readonly Rule[] = [
     /dcosctl (run release (\S+))/,
     (simulation, line, node) => simulation.machineNamed(node)?.power === 'on' && type(simulation, line),
   ],
+  [/^the plan no longer fits .*dcosctl (run abandon.*)/, (simulation, line) => type(simulation, line)],
   [/dcosctl (run resolve \S+ --as repair.*)/, (simulation, line) => type(simulation, line)],
   [
     /dcosctl (run resolve \w+\/(\S+)\/(upgrade|restart) --as (done|not-done).*)/,

@@ -67,6 +67,7 @@ export async function finishByAdvice(simulation: Simulation): Promise<void> {
     await passTime(120)
     // After a refusal, a person tries the same again.
     line = screen.exit === 0 ? upgrade : (continuationIn(screen.next) ?? line)
+    if (line === 'run resume' && !(await hasUnfinishedRun(simulation))) line = upgrade
   }
 }
 
