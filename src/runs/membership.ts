@@ -48,7 +48,9 @@ function plannedAgents(plan: DcosPlan): readonly { readonly node: string; readon
   const baselines = plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : []))
-  return rollingsOf(plan).length > 0 && baselines.length > 0 ? baselines.flatMap(({ agents }) => agents) : undefined
+  // A restart has no rolling if Mesos had lost all agents.
+  const isNodeByNode = rollingsOf(plan).length > 0 || plan.runbook === 'restart-nodes'
+  return isNodeByNode && baselines.length > 0 ? baselines.flatMap(({ agents }) => agents) : undefined
 }
 
 /** Of an upgrade or a new configuration. */

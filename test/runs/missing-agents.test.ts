@@ -45,3 +45,11 @@ test('an unreachable agent that is not in the plan counts as down, unless the ru
   expect(await next(true)).toEqual([{ wait: 'at most 1 may be down, and S8 is' }])
   expect(await next(false)).toMatchObject([{ start: 'a1' }])
 })
+
+test('a restart of all agents, planned when Mesos listed none, names those that it has lost', async () => {
+  const fake = fakeWorld({ agents: 0 })
+  fake.lost.push({ id: 'S8', since: '2026-11-20T02:11:00Z' })
+  const plan = await planRestart(fake.world, { names: [], agents: true, reason: 'test' }, 'ann')
+
+  expect(await membership.findMissing(plan, fake.world)).toEqual([{ node: 'S8', id: 'S8', isGone: false }])
+})
