@@ -17,14 +17,17 @@ export const titleOfUpgrade = ({ cluster, masters, agents }: Facts, { from, to }
 
 export function notesOfUpgrade({ masters, agents, marathon }: Facts, script: UpgradeScript): readonly string[] {
   const already = [...masters, ...agents].filter(({ version }) => version === script.to).map(({ name }) => name)
+  const areMastersDone = masters.every(({ version }) => version === script.to)
   return notes(
     ...notesOfReboots(masters),
     already.length > 0 &&
       `Already on ${script.to}, so only checked: ${ranges(already).join(', ')}. If you changed config.yaml since they were upgraded, install it there afterwards, with a script from ${script.to} to ${script.to}.`,
-    ...notesOfOrder(masters, masters.length === 1, 'upgraded'),
+    ...(areMastersDone ? [] : notesOfOrder(masters, masters.length === 1, 'upgraded')),
     ...noteOfDeactivated(agents, 'upgraded'),
-    `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only a restore takes you back to ${script.from}.`,
-    "If the upgrade pauses between two masters, don't deploy or change anything in Marathon until all masters run the same version.",
+    !areMastersDone &&
+      `Point of no return: the first Marathon leader on ${script.to} migrates Marathon's state. After that, only a restore takes you back to ${script.from}.`,
+    !areMastersDone &&
+      "If the upgrade pauses between two masters, don't deploy or change anything in Marathon until all masters run the same version.",
     'Files that you added under /opt/mesosphere are lost: the upgrade replaces the whole folder.',
     marathon.packages.length > 0 &&
       `Packages from the catalog are not upgraded: ${listSome(marathon.packages)}. Make sure that they support DC/OS ${script.to}; if not, upgrade them first.`,

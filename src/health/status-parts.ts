@@ -15,6 +15,7 @@ import { firstThatAnswers } from '../survey/first-that-answers.ts'
 import { discoverAgents, readAgents } from '../survey/mesos-leader.ts'
 import { lastBackupBefore } from '../survey/newest-backup.ts'
 import { absentAgents, refusedAgents } from '../survey/refused-agents.ts'
+import { seeRunningSteps } from '../survey/running-steps.ts'
 import { unreachableAgents } from '../survey/unreachable-agents.ts'
 import { serverCounters } from '../survey/zookeeper-server.ts'
 import { masterNames, serviceOn, type World } from '../world/world.ts'
@@ -83,7 +84,8 @@ export async function lockOf(world: World) {
   const lanes = 'state' in listed ? [...listed.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
     says: [sayLock(lock), progress ?? []].flat().join('. '),
-    name: lock.run,
+    /** Its name, if a process works on it. */
+    followed: lock.driver && lock.run,
     run: await runOf(world, lock, listed),
     /** The nodes that it works on, if its journal is here. */
     agents: lanes.flatMap(([node, { is }]) => (is === 'under-way' ? [node] : [])),
@@ -103,7 +105,8 @@ async function runOf(world: World, lock: LockHeld, listed: ListedRun): Promise<P
     const says = [`${which} is paused: ${stop.reason.replace(/\.$/, '')}.`, ...sayHowFar(listed.state), ...frozen].join(
       ' ',
     )
-    return { says, next: nextWhenPaused(stop, listed.state, frozen.length > 0) }
+    const next = nextWhenPaused(stop, listed.state, frozen.length > 0)
+    return { says, next: next.filter(line => line !== seeRunningSteps) }
   }
   const says = `${which} ${lock.state === 'paused' ? 'is paused' : 'has stopped half way'}.`
   if (lock.cluster !== world.file.cluster.id) return { says, next: adviceOnOtherCluster(lock) }

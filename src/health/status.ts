@@ -122,8 +122,8 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     const nodes = new Map([...onMasters, ...(knownNow(onAgents) ?? [])])
     const { steps: onAgentsSteps = [], behind } = knownNow(await leftovers) ?? {}
     const steps = [...(await onSteps).flatMap(answer => knownNow(answer) ?? []), ...onAgentsSteps]
-    const { run, name: lockedBy } = knownNow(lock) ?? {}
-    const causes = diagnose({ ...answers, nodes, znodes, lastTry, run, lockedBy, steps, behind, here, now })
+    const { run, followed } = knownNow(lock) ?? {}
+    const causes = diagnose({ ...answers, nodes, znodes, lastTry, run, followed, steps, behind, here, now })
     return { ...answers, causes, next: remediesOf(causes) }
   }
 }

@@ -59,7 +59,7 @@ const shown = <S extends string>({
 
 /** `upgrade`, or `restore of path:/shop from BACKUP with --how mirror`. */
 export function sayWork({ runbook, restores }: Pick<ClaimNode, 'runbook' | 'restores'>): string {
-  if (!restores) return runbook
+  if (!restores) return runbook === 'rehearse-upgrade' ? 'rehearsal' : runbook
   const { only, backup, how } = restores
   return `restore of ${quoteIfNeeded(only)} from ${backup}${how === 'merge' ? '' : ` with --how ${how}`}`
 }

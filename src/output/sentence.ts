@@ -71,7 +71,7 @@ export function sentence(event: TimedEvent, titles: ReadonlyMap<PartId, Named>):
     case 'run-finished':
       return run(
         event.behind
-          ? `! finished, but ${event.behind.length} more ${event.behind.length === 1 ? 'node is' : 'nodes are'} behind`
+          ? `! finished, but these have joined: ${event.behind.map(({ node, saw }) => `${node} ${saw}`).join('; ')}`
           : '+ finished',
       )
     case 'run-abandoned':

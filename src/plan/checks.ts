@@ -130,7 +130,7 @@ export const check = z.discriminatedUnion('ask', [
   /** ZooKeeper on this master has everything that the others have, and an id of its own. */
   z.strictObject({ ask: z.literal('member-is-filled'), node: nodeName, others: names }),
   /** On the masters, and on the sampled agents that answer. */
-  z.strictObject({ ask: z.literal('no-running-step'), except: nodeName }),
+  z.strictObject({ ask: z.literal('no-running-step'), except: nodeName.exactOptional() }),
   z.strictObject({ ask: z.literal('marathon-answers') }),
   z.strictObject({ ask: z.literal('service-answers'), node: nodeName, service: oneService, answers: z.boolean() }),
 ])

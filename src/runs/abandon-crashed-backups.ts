@@ -1,15 +1,11 @@
 // Abandons backups of this workstation that crashed while a service was stopped.
 
 import { because, Failed } from '../base/errors.ts'
-import { whoDecides } from '../cli/whoami.ts'
-import { openJournal } from '../engine/journal-file.ts'
 import { listRuns, runsFolder } from '../engine/runs.ts'
-import type { RunState } from '../engine/state.ts'
-import { systemClock } from '../engine/system-clock.ts'
-import { processAlive } from '../lock/process-alive.ts'
 import { Claimed, NoClaim } from '../lock/zookeeper/errors.ts'
 import type { World } from '../world/world.ts'
 import { NoServer } from '../zookeeper/session/errors.ts'
+import { closeJournal } from './close-journal.ts'
 import { abandonRun } from './resume.ts'
 
 export const processDied = 'its process died, and backups are not resumed'
@@ -29,18 +25,9 @@ export async function abandonCrashedBackups(world: World): Promise<void> {
       if (error instanceof Claimed) continue // Its process lives.
       // The backup may have stopped the only ZooKeeper, which its node will start again.
       if (error instanceof NoServer) continue
-      if (error instanceof NoClaim) await closeJournal(folder, state)
+      // Its lock is gone and its services run. With an open journal, every night would try again.
+      if (error instanceof NoClaim) await closeJournal(folder, state, processDied)
       else process.emitWarning(`Backup ${run} was interrupted and can't be cleaned up: ${because(error)}`)
     }
   }
-}
-
-/** Its lock is gone and its services run. With an open journal, every night would try again. */
-async function closeJournal(folder: string, { drivers }: RunState): Promise<void> {
-  const last = drivers.at(-1)
-  if (last && processAlive(last.pid)) return
-  const journal = await openJournal(folder, systemClock)
-  await journal
-    .append([{ event: 'run-abandoned', by: whoDecides(), reason: processDied }])
-    .finally(() => journal.close())
 }

@@ -23,7 +23,7 @@ const within = 10 * 60_000
 
 type Question = readonly [id: string, title: string, answer: Promise<Omit<Verdict, 'wanted'>>]
 
-/** The gates of the first stage, the lock and the store. Whether the store takes a write, only a write could tell. */
+/** The gates of the first stage, the lock, steps that still run, and the store. Whether the store takes a write, only a write could tell. */
 export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonly Obstacle[]> {
   const signal = AbortSignal.timeout(within)
   const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => checkers[check.ask](check, world, signal)
@@ -35,6 +35,7 @@ export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonl
       'No other run holds the lock',
       lockHeld(world, readLockAtOnce).then(held => ({ well: !held, saw: held ? sayLock(held) : '' })),
     ],
+    ['no-running-step', 'No step of an earlier run still runs', ask({ ask: 'no-running-step' })],
     ['store', 'The store can be read', newestBackup(world).then(() => ({ well: true, saw: '' }))],
   ]
   const found = questions.map(async ([id, title, answer]) => {

@@ -9,7 +9,7 @@ import type { NodeName, Rolling } from '../plan/types.ts'
 import { findBusyNodes } from '../survey/busy-nodes.ts'
 import { whoLeads } from '../survey/leaders.ts'
 import { nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
-import { formatRunningStep } from '../survey/running-steps.ts'
+import { formatRunningStep, seeRunningSteps } from '../survey/running-steps.ts'
 import { findLostAgents } from '../survey/unreachable-agents.ts'
 import { masterNames, type World } from '../world/world.ts'
 
@@ -65,7 +65,7 @@ async function asListed(
   const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)
   const steps = found.steps.filter(({ node }) => counts(node))
   const unknown = found.unknown.filter(counts)
-  const remedy = 'see how to wait for it or end it:  dcosctl status'
+  const remedy = seeRunningSteps
   const onMaster = steps.find(({ node }) => masterNames(world).includes(node))
   if (onMaster) return { wait: formatRunningStep(onMaster), remedy }
 

@@ -67,7 +67,12 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
   const abandon = hasFrozenSettings
     ? "to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'"
     : "or give up:  dcosctl run abandon --reason '…'"
-  if (stop.stillRuns) return [...stop.stillRuns, 'then follow it again, or try it again:  dcosctl run resume', abandon]
+  if (stop.stillRuns)
+    return [
+      ...stop.stillRuns,
+      'then continue; after a step was ended, the first resume may only report that:  dcosctl run resume',
+      abandon,
+    ]
   const aboutAgents = adviceOnMissingAgents(stop, state)
   // Neither an override nor an answer helps a node that is not there.
   if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]

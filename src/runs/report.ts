@@ -60,6 +60,11 @@ function afterwards(run: string, state: RunState): readonly string[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = isBackupTaken(state) ? run : 'latest'
   return [
+    ...(state.dropped.size > 0
+      ? [
+          `remove ${listSome([...state.dropped.keys()])} from \`nodes\` in the cluster file, or \`dcosctl check\` misses ${state.dropped.size === 1 ? 'it' : 'them'}`,
+        ]
+      : []),
     ...(deleted.length > 0 ? [`restore ${listSome(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
     ...(state.plan.runbook === 'upgrade'
       ? [

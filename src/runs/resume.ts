@@ -20,6 +20,7 @@ import { runName } from '../plan/values.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import type { World } from '../world/world.ts'
 import { type ExplainedRun, withAftermath } from './aftermath.ts'
+import { closeJournal } from './close-journal.ts'
 import { drive, type RunFlags } from './drive.ts'
 import { type KnownRun, readableRun } from './find-run.ts'
 import { listen } from './interruption.ts'
@@ -72,6 +73,12 @@ export async function abandonRun(
       return journal
     },
     goOn: (state, ports) => abandon(state, ports, whoDecides(), why),
+  }).catch(async (error: unknown) => {
+    const { run, folder, state } = known
+    // Without the lock it could not start what it has stopped.
+    if (!(error instanceof NoClaim) || [...state.durings.values()].includes('open')) throw error
+    if (!(await closeJournal(folder, state, reason))) throw error
+    return withAftermath(world, { run, outcome: { run: 'abandoned' }, state })
   })
 }
 

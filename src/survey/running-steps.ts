@@ -33,6 +33,8 @@ export async function findRunningSteps(
   return { steps: answers.flatMap(({ steps }) => steps), unknown: answers.flatMap(({ unknown }) => unknown) }
 }
 
+export const seeRunningSteps = 'see how to wait for it or end it:  dcosctl status'
+
 /** Below this, a step is not called silent. */
 export const minSilentSeconds = 60
 
@@ -59,8 +61,7 @@ export async function objectToRunningSteps(
   const { steps, unknown } = await findRunningSteps(world, nodes)
   const wanted = 'no step that still runs'
   if (steps.length > 0) {
-    const remedy = 'see how to wait for it or end it:  dcosctl status'
-    return { well: false, saw: listSome(steps.map(formatRunningStep), '; '), wanted, remedy }
+    return { well: false, saw: listSome(steps.map(formatRunningStep), '; '), wanted, remedy: seeRunningSteps }
   }
   if (unknown.length === 0 || ifUnknown === 'pass') return undefined
   const reasons = unknown.map(({ node, reason }) => `can't tell whether a step runs on ${node}: ${reason}`)

@@ -14,6 +14,7 @@ import { fetchScript, packagesOfScript, versionsOfScript } from '../dcos/upgrade
 import type { UpgradeScript } from '../plan/actions.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
+import { webUrl } from '../plan/values.ts'
 import { sha256 } from '../store/bytes.ts'
 import { withEstimates } from '../survey/estimates.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
@@ -60,6 +61,7 @@ export async function planUpgrade(world: World, flags: UpgradeFlags, by: string)
 /** Asks little, so that a node with a problem is a finding of the rehearsal. @throws DcosctlError USAGE or REFUSED */
 export async function planRehearsal(world: World, flags: UpgradeFlags): Promise<DcosPlan> {
   const url = scriptUrlOf(world, flags)
+  if (!webUrl.safeParse(url).success) throw wrongUsage(`${withoutCredentials(url)} is not an http or https URL.`)
   const masters = masterNames(world)
   const [agents, store, script] = await Promise.all([
     discoverAgents(world),

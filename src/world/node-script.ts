@@ -61,9 +61,16 @@ export async function scriptEnd(
   const reach = () => world.hosts.host(node)
   const name = stepNameOf(world, node, context)
   try {
-    const { start } = await startStep(await reach(), { ...name, script, token })
-    say(start === 'begun' ? 'the script is running' : 'the script is still running')
-    const unreachable = (why: string) => say(`lost the connection to ${node}; the script keeps running there: ${why}`)
+    const { start, step } = await startStep(await reach(), { ...name, script, token })
+    say(
+      start === 'begun'
+        ? 'the script is running'
+        : `the script ${step.state === 'running' ? 'is still running' : 'has ended meanwhile'}`,
+    )
+    const unreachable = (why: string) =>
+      say(
+        `lost the connection to ${node}; its script may still run. Trying for ${sayRoughly(giveUpAfter / 1000)}: ${why}`,
+      )
     const silent = watchSilence(world, node, says, name, say)
     return await followStep(reach, name, { say, signal, unreachable, silent, giveUpAfter })
   } catch (error) {
@@ -86,7 +93,7 @@ function watchSilence({ file }: World, node: NodeName, says: string, name: StepN
     const silence = `has printed nothing for ${sayRoughly(totalSeconds)}`
     if (followedSeconds >= limitSeconds) {
       const step = { ...name, node }
-      throw new StillRunning(`the ${says} on ${node} ${silence}. It keeps running there`, adviceOnRunningStep(step))
+      throw new StillRunning(`the ${says} on ${node} ${silence}. dcosctl has not ended it`, adviceOnRunningStep(step))
     }
     const minutes = Math.floor(totalSeconds / 60)
     if (minutes > 0 && minutes !== saidMinutes) say(`the ${says} ${silence}`)

@@ -10,12 +10,21 @@ export function adviceOnRunningStep(step: StepName & { readonly node: NodeName }
   const { node } = step
   const { folder, unit } = stepPaths(step)
   const onNode = (command: string) => (node === bootstrapName ? `sudo ${command}` : asRootOn([node], command))
-  const [where, damage] =
-    node === bootstrapName
-      ? [', on the bootstrap host', 'what is served stays as it is']
-      : ['', `while it replaces packages, that leaves DC/OS on ${node} stopped and half installed`]
+  const where = node === bootstrapName ? ', on the bootstrap host' : ''
+  const damage = describeDamage(step)
   return [
     `wait until it ends; see what it does${where}:  ${onNode(`tail ${quoteIfNeeded(`${folder}/output`)}`)}`,
     `or end it${where}; ${damage}:  ${onNode(`systemctl stop ${unit}.service`)}`,
   ]
 }
+
+/** By the id of the step, which names what it is meant to do. */
+function describeDamage({ node, part }: StepName & { readonly node: NodeName }): string {
+  if (node === bootstrapName) return 'what is served stays as it is'
+  if (isRehearsalStep(part)) return 'that is harmless'
+  return /\/(restart|copy)(\/try-\d+)?$/.test(part)
+    ? `that can leave services on ${node} stopped`
+    : `while it replaces packages, that leaves DC/OS on ${node} stopped and half installed`
+}
+
+export const isRehearsalStep = (part: string): boolean => /^nodes\/[^/]+\/rehearse$/.test(part)

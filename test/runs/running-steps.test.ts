@@ -5,8 +5,10 @@ import { findLeftoversOnAgents, findStepOn } from '../../src/health/leftovers.ts
 import type { Check } from '../../src/plan/checks.ts'
 import { rolling } from '../../src/plan/words.ts'
 import { explainRunningSteps, findStepsOfLostRun } from '../../src/runs/aftermath.ts'
+import { checkBeforeUpgrade } from '../../src/runs/before-upgrade.ts'
 import { choose } from '../../src/runs/choose-node.ts'
 import { startStep } from '../../src/ssh/node-step.ts'
+import { directoryStore } from '../../src/store/directory.ts'
 import { askNode } from '../../src/survey/node.ts'
 import { forgetSharedAnswers } from '../../src/survey/shared-answer.ts'
 import { updateWatchedAgents } from '../../src/survey/watched-agents.ts'
@@ -139,6 +141,16 @@ describe('before an agent goes down', () => {
   })
 })
 
+test('check --before upgrade says no beside it', async () => {
+  const fake = fakeWorld({ store: directoryStore(scratch()), file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  fake.node('m1').script = 'echo "Expecting to upgrade DC/OS from 2.1.1 to 2.2.1."'
+  await hangOn(fake, 'm2')
+
+  const { json } = await checkBeforeUpgrade(fake.world, 'http://bootstrap.example/upgrade.sh')
+
+  expect(json.obstacles).toContainEqual(expect.objectContaining({ says: expect.stringContaining('still runs on m2') }))
+})
+
 test('the steps of a lost run are named, and status finds them afterwards', async () => {
   const fake = fakeWorld({ agents: 80 })
   await Promise.all([hangOn(fake, 'm1'), hangOn(fake, 'a77')])
@@ -182,7 +194,7 @@ test('a silent step is reported each minute, and let go at the limit', async () 
   )
 
   expect(error).toBeInstanceOf(StillRunning)
-  expect(error.message).toBe('the upgrade script on m1 has printed nothing for 3 min. It keeps running there')
+  expect(error.message).toBe('the upgrade script on m1 has printed nothing for 3 min. dcosctl has not ended it')
   expect(said.slice(1)).toEqual([
     'downloading',
     'the upgrade script has printed nothing for 60 s',

@@ -49,6 +49,17 @@ test('on a healthy cluster it runs a step on every node, and removes it', async 
   expect(nodes.map(name => fake.node(name).steps.begun.size)).toEqual([0, 0, 0, 0, 0, 0])
 })
 
+test('it ends the step that a killed rehearsal has left, and no other', async () => {
+  const { fake, json } = await rehearse(({ node }) => {
+    const running = { script: '', state: 'running', exit: 0, output: '' } as const
+    node('a1').steps.begun.set('/var/lib/dcosctl/killed/nodes_2fa1_2frehearse', { ...running })
+    node('a2').steps.begun.set('/var/lib/dcosctl/abandoned/agents_2fa2_2fupgrade', { ...running })
+  })
+
+  expect(json.problems.map(({ node }) => node)).toEqual(['a2'])
+  expect(['a1', 'a2'].map(name => fake.node(name).steps.begun.size)).toEqual([0, 1])
+})
+
 test('it lists the problems of the cluster and of all nodes at once, and exits with 3', async () => {
   const { text, json, ending } = await rehearse(({ node }) => {
     node('m3').recovered = false

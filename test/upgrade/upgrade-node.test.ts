@@ -224,7 +224,9 @@ describe('perform', () => {
     expect(await perform()).toBe('m1 runs 2.2.1')
     expect(node.steps.begun.size).toBe(1)
     expect(said.filter(text => text === 'fetching')).toHaveLength(1)
-    expect(said).toContainEqual(expect.stringContaining('lost the connection to m1; the script keeps running there'))
+    expect(said).toContainEqual(
+      expect.stringContaining('lost the connection to m1; its script may still run. Trying for 5 min'),
+    )
   })
 
   test('a node that was started anew under the script is judged by what it runs', async () => {

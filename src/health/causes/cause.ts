@@ -14,8 +14,8 @@ export interface ClusterEvidence extends ClusterAnswers {
   readonly nodes: ReadonlyMap<NodeName, Answer<LookedAt>>
   /** The run that holds the lock, in a sentence, and what to do about it. */
   readonly run: Pick<Cause, 'says' | 'next'> | undefined
-  /** Its name. */
-  readonly lockedBy?: string | undefined
+  /** Its name, if a process works on it. */
+  readonly followed?: string | undefined
   readonly steps?: Leftovers['steps']
   readonly behind?: Leftovers['behind'] | undefined
   readonly here: {

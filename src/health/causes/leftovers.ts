@@ -6,10 +6,10 @@ import type { CauseRow } from './cause.ts'
 
 export const stepRunning: CauseRow = {
   id: 'step-running',
-  find: ({ steps = [], lockedBy }) =>
+  find: ({ steps = [], followed }) =>
     steps
       // A step that its own run follows is no news, unless it has fallen silent.
-      .filter(({ run, silentSeconds = 0 }) => run !== lockedBy || silentSeconds >= minSilentSeconds)
+      .filter(({ run, silentSeconds = 0 }) => run !== followed || silentSeconds >= minSilentSeconds)
       .map(step => ({
         nodes: [step.node],
         says: `The step ${formatRunningStep(step)}`,

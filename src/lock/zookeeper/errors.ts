@@ -33,7 +33,10 @@ export class NoClaim extends DcosctlError {
     super('REFUSED', {
       what: `Run ${run} no longer holds the lock on this cluster: it was released, abandoned, or removed by hand.`,
       state: 'Nothing was changed by this command.',
-      next: [`look at the run:  dcosctl run show ${run}`],
+      next: [
+        `look at the run:  dcosctl run show ${run}`,
+        `if it is still listed as unfinished, end it:  dcosctl run abandon ${run} --reason '…'`,
+      ],
     })
     this.name = 'NoClaim'
   }

@@ -2,13 +2,15 @@
 import { because, Failed } from '../../base/errors.ts'
 import type { StepContext } from '../../engine/ports.ts'
 import type { ActionOf } from '../../plan/actions.ts'
-import { lookAtStep, removeStep, startStep } from '../../ssh/node-step.ts'
+import type { Host } from '../../ssh/host.ts'
+import { findRunningStep, lookAtStep, removeStep, startStep } from '../../ssh/node-step.ts'
 import { stepPaths } from '../../ssh/step-name.ts'
 import { askNode } from '../../survey/node.ts'
 import { findStepProblem } from '../../survey/node-host.ts'
 import type { Does } from '../../world/does.ts'
 import { sayEnd, scriptEnd, stepNameOf } from '../../world/node-script.ts'
 import { withSeparateLogin } from '../../world/separate-login.ts'
+import { isRehearsalStep } from '../../world/step-advice.ts'
 import type { World } from '../../world/world.ts'
 import { reconnectedFile, rehearsalScript } from './script.ts'
 
@@ -42,6 +44,7 @@ async function runAcrossReconnect(
   const script = rehearsalScript(action.script)
   const problem = await findStepProblem(world, node)
   if (problem !== undefined) throw new Failed(problem)
+  await removeKilledRehearsal(await world.hosts.host(node))
   await withSeparateLogin(world, node, host => startStep(host, { ...name, script, token: context.token }))
 
   const host = await world.hosts.host(node)
@@ -55,4 +58,10 @@ async function runAcrossReconnect(
   const output = [...new Set(ended.tail)].join('; ')
   if (ended.state === 'ended' && ended.exit === 0) return output
   throw new Failed(ended.state === 'ended' && output ? output : sayEnd(says, ended))
+}
+
+/** Its step only waits for a process that is gone: this run holds the lock. */
+async function removeKilledRehearsal(host: Host): Promise<void> {
+  const step = await findRunningStep(host)
+  if (step && isRehearsalStep(step.part)) await removeStep(host, step)
 }

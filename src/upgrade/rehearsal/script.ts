@@ -15,9 +15,9 @@ const unpackFactor = 5
  */
 export const rehearsalScript = (script: UpgradeScript, packages = packagesFolder): string => `set -uf
 folder=\${0%/*}
-tries=600
+tries=300
 until [ -e "$folder/${reconnectedFile}" ]; do
-  [ $((tries -= 1)) -gt 0 ] || { echo 'dcosctl did not come back within two minutes'; exit 1; }
+  [ $((tries -= 1)) -gt 0 ] || { echo 'dcosctl did not come back within a minute'; exit 1; }
   sleep 0.2
 done
 ${downloadScript(script)}

@@ -152,3 +152,18 @@ test(
     )
   },
 )
+
+test(
+  'a run whose lock was released elsewhere can still be abandoned on its own host',
+  unless(ensembleUnavailable),
+  async () => {
+    await killed(started.after, upgrade)
+    await unlock()
+    const world = worldAt(port)
+
+    const { run, outcome } = await abandonRun(world, undefined, 'it was released as lost', { quiet: true })
+
+    expect(outcome).toEqual({ run: 'abandoned' })
+    expect((await knownRun(world.file.cluster.name, run)).state.status).toMatchObject({ is: 'abandoned' })
+  },
+)
