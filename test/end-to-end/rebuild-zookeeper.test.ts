@@ -49,6 +49,10 @@ describe('one broken ZooKeeper server', unless(labUnavailable({ s3: false })), (
     )
     const { stderr } = await operator.dcosctl(['check'])
     expect(stderr).toContain(`dcosctl ${rebuild.join(' ')}\n`)
+    // A young 3.4.14 has a snapshot only if the leader happened to send it one.
+    const dataFiles = (listing: string) => listing.match(/^(snapshot|log)\.\w+$/gm)?.toSorted()
+    const before = dataFiles(await onNode(lab, 'm2', `ls ${data}/*/version-2`))
+    expect(before).toContainEqual(expect.stringMatching(/^log\./))
 
     const typed = drive(operator, [...rebuild, '--confirm', 'lab'])
     await untilTold(typed, 'step-started', ({ part }) => part === 'swap/data')
@@ -59,7 +63,7 @@ describe('one broken ZooKeeper server', unless(labUnavailable({ s3: false })), (
 
     expect({ exit: resumed.exit, stderr: resumed.stderr.slice(-500) }).toMatchObject({ exit: 0 })
     expect(resumed.stdout.replaceAll(/\s+/g, ' ')).toContain('ZooKeeper on m2 has copied its data')
-    for (const file of [/^snapshot\.\w+$/m, /^log\.\w+$/m]) expect(await oldData()).toMatch(file)
+    expect(dataFiles(await oldData())).toEqual(before)
     expect(await idOn('m2')).toBe('2\n')
   })
 
