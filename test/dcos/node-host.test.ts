@@ -86,6 +86,7 @@ test('everything that a host says is read', () => {
     isDockerHeld: false,
     dockerAnswers: false,
     readable: [],
+    reboots: [],
     iamRanges: 0,
     trips: { '10.0.0.12': 0.274 },
     starts: {
