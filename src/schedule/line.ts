@@ -25,6 +25,7 @@ export const nightlyFlags = ({
   json: false,
   plan: false,
   progress: false,
+  verbose: false,
   // A person decides these for one backup.
   way: false,
   accept: false,
