@@ -14,7 +14,7 @@ export default class RunShow extends BaseCommand {
     const { runJson, runText } = await import('../../src/runs/report.ts')
     const { progressHere } = await import('../../src/runs/local-progress.ts')
     const known = await runOf(flags, args.run)
-    const progress = await progressHere(known.state.plan.cluster.name, known.run)
+    const progress = await progressHere(known)
     this.answer(runText(known, progress))
     return { ...runJson(known), ...(progress === undefined ? {} : { progress }) }
   }

@@ -78,9 +78,8 @@ export const znodesNow = async (world: World): Promise<number | undefined> =>
 export async function lockOf(world: World) {
   const lock = await lockHeld(world, readLockAtOnce)
   if (!lock) return undefined
-  const { name } = world.file.cluster
-  const progress = await progressHere(name, lock.run)
-  const listed = await readRun(runsFolder(process.env, name), lock.run)
+  const listed = await readRun(runsFolder(process.env, world.file.cluster.name), lock.run)
+  const progress = await progressHere(listed)
   const lanes = 'state' in listed ? [...listed.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
     says: [sayLock(lock), progress ?? []].flat().join('. '),

@@ -1,11 +1,10 @@
 // Says how far a run is, if its journal is on this workstation.
 import { readJournal } from '../engine/journal-file.ts'
-import { readRun, runsFolder } from '../engine/runs.ts'
+import type { ListedRun } from '../engine/runs.ts'
 import { runProgress } from '../output/progress.ts'
 
 /** Undefined for a run of another workstation, or one that is not working on nodes right now. */
-export async function progressHere(cluster: string, run: string): Promise<string | undefined> {
-  const listed = await readRun(runsFolder(process.env, cluster), run)
+export async function progressHere(listed: ListedRun): Promise<string | undefined> {
   if (!('state' in listed) || listed.state.status.is !== 'running') return undefined
   const records = await readJournal(listed.folder)
   return runProgress(
