@@ -10,7 +10,7 @@ import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { unless } from '../needs.ts'
 import { putApp } from './lab-apps.ts'
 import { onNode } from './lab-cluster.ts'
-import { type Operator, operatorOf, untilWell } from './operator.ts'
+import { expectSuccess, type Operator, operatorOf, untilWell } from './operator.ts'
 
 describe('apps from files', unless(labUnavailable({ s3: false })), () => {
   let folder = ''
@@ -31,11 +31,7 @@ describe('apps from files', unless(labUnavailable({ s3: false })), () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  async function dcosctl(...args: readonly string[]): Promise<string> {
-    const ended = await operator.dcosctl(args)
-    expect(ended, ended.stdout + ended.stderr).toMatchObject({ exit: 0 })
-    return ended.stdout
-  }
+  const dcosctl = (...args: readonly string[]) => expectSuccess(operator, args)
 
   test('after they are applied, the cluster is the same as the files, and as its export', async () => {
     const [apps, exported] = [join(folder, 'apps'), join(folder, 'exported')]

@@ -11,7 +11,7 @@ import { untilComplete } from '../lab/workstation.ts'
 import { unless } from '../needs.ts'
 import { installerPath, setUpBootstrapHost } from './bootstrap-host.ts'
 import { agentsOf, mastersOf, onNode, swapTakes, versionOn } from './lab-cluster.ts'
-import { clusterFileOf, type Operator, operatorOf, untilWell } from './operator.ts'
+import { clusterFileOf, expectSuccess, type Operator, operatorOf, untilWell } from './operator.ts'
 
 describe(`on el7 with ${bestMesos()} Mesos`, unless(labUnavailable({ s3: false })), () => {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-el7-'))
@@ -35,11 +35,7 @@ describe(`on el7 with ${bestMesos()} Mesos`, unless(labUnavailable({ s3: false }
     rmSync(folder, { recursive: true, force: true })
   })
 
-  async function dcosctl(...args: readonly string[]): Promise<string> {
-    const { exit, stdout, stderr } = await operator.dcosctl(args, { timeout: 280 })
-    expect(exit, `dcosctl ${args.join(' ')}\n${stdout}${stderr}`).toBe(0)
-    return stdout
-  }
+  const dcosctl = (...args: readonly string[]) => expectSuccess(operator, args, { timeout: 280 })
 
   test('init writes a cluster file with which a backup is taken and verified', async () => {
     const { ssh } = lab.description

@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { inject } from 'vitest'
+import { expect, inject } from 'vitest'
 import { stringify } from 'yaml'
 import type { z } from 'zod'
 import type { clusterFileSchema } from '../../src/config/schema.ts'
@@ -166,6 +166,17 @@ export function operatorOf(lab: Lab, { name = 'desk', file = {}, env: own = {} }
       rmSync(folder, { recursive: true, force: true })
     },
   }
+}
+
+/** Fails unless dcosctl exits with 0. Returns its stdout. */
+export async function expectSuccess(
+  operator: Operator,
+  args: readonly string[],
+  options?: TypeOptions,
+): Promise<string> {
+  const { exit, stdout, stderr } = await operator.dcosctl(args, options)
+  expect(exit, `dcosctl ${args.join(' ')}\n${stdout}${stderr}`).toBe(0)
+  return stdout
 }
 
 /** Waits until the cluster is well by dcosctl's own word, as it is some seconds after a lab's start. */

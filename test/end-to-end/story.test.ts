@@ -13,7 +13,7 @@ import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { bestMesos, realMesosMissing } from '../lab/real-mesos/install.ts'
 import { unless } from '../needs.ts'
 import { agentsOf, appsOf, mastersOf, onNode, swapTakes, taskProcessesOn, versionOn } from './lab-cluster.ts'
-import { clusterFileOf, type Operator, operatorOf, type Typed, untilWell } from './operator.ts'
+import { clusterFileOf, expectSuccess, type Operator, operatorOf, type Typed, untilWell } from './operator.ts'
 
 describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()), () => {
   const folder = mkdtempSync(join(tmpdir(), 'dcosctl-story-'))
@@ -42,12 +42,7 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
 
   const yes = ['--confirm', 'lab']
   const restore = (only: string) => dcosctl('restore', 'latest', '--only', only, '--identity', ageKey, ...yes)
-  /** What it printed, if all went well. */
-  async function dcosctl(...args: readonly string[]): Promise<string> {
-    const { exit, stdout, stderr } = await operator.dcosctl(args, { timeout: 280 })
-    expect(exit, `dcosctl ${args.join(' ')}\n${stdout}${stderr}`).toBe(0)
-    return stdout
-  }
+  const dcosctl = (...args: readonly string[]) => expectSuccess(operator, args, { timeout: 280 })
 
   test('init finds the nodes, and check calls it healthy', async () => {
     const { ssh, nodes } = lab.description
