@@ -15,7 +15,7 @@ import type { FakeNode } from './fake-node.ts'
 export interface FakeStep {
   /** As it came on stdin. */
   readonly script: string
-  /** `lost`: the node was started anew under it. `stopped`: by `systemctl stop`. */
+  /** `lost`: the node rebooted while it ran. `stopped`: by `systemctl stop`. */
   state: 'running' | 'ended' | 'lost' | 'stopped'
   exit: number
   output: string
@@ -29,7 +29,7 @@ export interface Script {
   readonly output: string
   /** Carried out when the script ends (or is cut off). */
   effect?(node: FakeNode): void
-  /** `cut-off`: the node was started anew under it. `for-ever`: it still runs whenever somebody asks. */
+  /** `cut-off`: the node rebooted while it ran. `for-ever`: it still runs whenever somebody asks. */
   readonly ends?: 'in-order' | 'cut-off' | 'for-ever'
 }
 
