@@ -9,6 +9,9 @@ const from = z.string()
 /** The znode with most data; missing in older backups. */
 const largestZnode = z.object({ path: z.string(), bytes: count }).exactOptional()
 
+/** ZooKeeper's members had different data, and no majority had that of this copy. */
+const noMajority = z.literal(true).exactOptional()
+
 /** A leader, or the node where the survey found this part of DC/OS. */
 export type Holder = 'mesos' | 'marathon' | 'metronome' | 'overlay' | 'iam' | 'etcd' | 'genconf'
 
@@ -43,6 +46,7 @@ export const objectKinds = [
     /** Whether the last change was committed, in words. */
     committed: z.string().exactOptional(),
     largestZnode,
+    noMajority,
   }),
   object('zookeeper-znodes', {
     from,
@@ -50,6 +54,7 @@ export const objectKinds = [
     znodes: count,
     claim: z.enum(['exact', 'except', 'fuzzy']),
     largestZnode,
+    noMajority,
   }),
   object('replicated-logs', {
     from,
