@@ -4,7 +4,7 @@ import type { Absent, EnsembleFacts, Facts, Leads, MasterFacts } from '../src/cl
 import { byRank, compareNames } from '../src/cluster/ranks.ts'
 import type { UnavailableMaster } from '../src/cluster/unavailable-master.ts'
 import type { Action, BackupWay, PlannedObject } from '../src/plan/actions.ts'
-import { type Holder, objectKinds } from '../src/plan/backup-objects.ts'
+import { type BackupPurpose, type Holder, objectKinds } from '../src/plan/backup-objects.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, Part, TimeLimit } from '../src/plan/types.ts'
@@ -17,6 +17,7 @@ export interface BackupOptions {
   readonly encryption: 'none' | readonly string[]
   /** Not before a change: that waits for a backup with everything. */
   readonly mayLack?: true
+  readonly purpose?: BackupPurpose
 }
 
 export interface BackupFacts extends Pick<Facts, 'cluster' | 'masters' | 'holds'> {
@@ -137,8 +138,8 @@ function withoutLeader(
 }
 
 /** Without them, nobody may know which machines the backup is for. */
-const ofControlHost: readonly PlannedObject[] = [
-  { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host' },
+const ofControlHost = (purpose: BackupPurpose | undefined): readonly PlannedObject[] => [
+  { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host', ...(purpose && { purpose }) },
   { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
 ]
 
@@ -147,7 +148,7 @@ const freshFor = 3600
 
 /** For all runbooks that need a backup. */
 export const backUp = (
-  { store, encryption, way, objects, absent, mayLack }: BackupOptions & Contents & { readonly way: BackupWay },
+  { store, encryption, way, objects, absent, mayLack, purpose }: BackupOptions & Contents & { readonly way: BackupWay },
   patience: TimeLimit,
 ): readonly Part<Action, Check>[] => [
   storeWritable(store, patience),
@@ -158,7 +159,7 @@ export const backUp = (
     encryption,
     absent,
     ...(mayLack && { mayLack }),
-    objects: [...objects, ...ofControlHost],
+    objects: [...objects, ...ofControlHost(purpose)],
   }),
   gate('fresh', 'The backup was read back and verified', { ask: 'backup-fresh', atMost: freshFor }, patience),
 ]

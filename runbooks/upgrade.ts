@@ -66,7 +66,7 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
         ),
       ]),
 
-      stage('backup', 'Take a backup', backUp(options.backup, patience.cluster)),
+      stage('backup', 'Take a backup', backUp({ ...options.backup, purpose: 'before-upgrade' }, patience.cluster)),
 
       stage('masters', `${verb} the masters one at a time, the Mesos leader last`, [
         mastersInTurn(masters, masters, 'all-known', work('master'), patience),

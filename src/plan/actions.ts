@@ -1,6 +1,6 @@
 // Schemas of all actions that a plan can contain.
 import { z } from 'zod'
-import { objectKinds } from './backup-objects.ts'
+import { backupPurpose, objectKinds } from './backup-objects.ts'
 import { type Immutable, restoreMode } from './types.ts'
 import {
   appId,
@@ -80,6 +80,8 @@ const backupObject = z.strictObject({
   from: nodeName,
   /** Other nodes to read it from, if `from` fails. */
   orElse: names.exactOptional(),
+  /** Only of the cluster file, whose content records it. */
+  purpose: backupPurpose.exactOptional(),
 })
 export type PlannedObject = Immutable<z.infer<typeof backupObject>>
 

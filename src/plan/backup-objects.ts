@@ -12,6 +12,10 @@ const largestZnode = z.object({ path: z.string(), bytes: count }).exactOptional(
 /** ZooKeeper's members had different data, and no majority had that of this copy. */
 const noMajority = z.literal(true).exactOptional()
 
+/** `before-upgrade`: the way back from an upgrade or a new configuration. */
+export const backupPurpose = z.enum(['before-upgrade'])
+export type BackupPurpose = z.infer<typeof backupPurpose>
+
 /** A leader, or the node where the survey found this part of DC/OS. */
 export type Holder = 'mesos' | 'marathon' | 'metronome' | 'overlay' | 'iam' | 'etcd' | 'genconf'
 
@@ -89,6 +93,8 @@ export const objectKinds = [
     recipients: z.array(z.string()).exactOptional(),
     /** Only of a ZooKeeper ensemble. */
     members: z.array(z.object({ name: nodeName, address: z.ipv4() })).exactOptional(),
+    /** A `BackupPurpose`, or one of a later version. Missing in ordinary backups, and in all of 0.4. */
+    purpose: z.string().exactOptional(),
   }),
   object('known-hosts', {}),
 ] as const

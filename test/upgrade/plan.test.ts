@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { expect, test } from 'vitest'
+import { sourceOf } from '../../src/backup/objects/sources.ts'
 import { checkBeforeUpgrade } from '../../src/runs/before-upgrade.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { planUpgrade, type UpgradeFlags } from '../../src/upgrade/plan.ts'
@@ -120,4 +121,19 @@ test('asked before an upgrade, the answer is no with the reason, also if there c
   expect(unplanned.text).toMatch(/^No, .*ZooKeeper is not running on m2/s)
   expect([unhealthy.ending?.exitCode, unplanned.ending?.exitCode]).toEqual([3, 3])
   expect(await readdir(root)).toEqual([])
+})
+
+test.each([
+  ['an upgrade', scriptFor('2.1.1', '2.2.1')],
+  ['a new configuration', scriptFor('2.1.1', '2.1.1', 'pkgpanda activate dcos-config--setup_aa11\n')],
+])('the backup before %s says so in its manifest', async (_, script) => {
+  const { stages } = await planned(script)
+  const [object] = stages
+    .flatMap(({ parts }) => parts)
+    .flatMap(part => (part.kind === 'step' && part.action.do === 'take-backup' ? part.action.objects : []))
+    .filter(({ what }) => what === 'cluster-file')
+
+  const source = object && (await sourceOf(fakeWorld().world, object, new AbortController().signal, 'r1'))
+
+  expect(source?.content()).toEqual({ kind: 'cluster-file', purpose: 'before-upgrade' })
 })

@@ -8,12 +8,13 @@ import { once } from '../../store/bytes.ts'
 import { dialOf } from '../../world/world.ts'
 import type { OpenSource } from './source.ts'
 
-export const clusterFileSource: OpenSource = async ({ file }) => ({
+export const clusterFileSource: OpenSource = async ({ file }, { purpose }) => ({
   plain: once(Buffer.from(textOfClusterFile(file))),
   content: () => ({
     kind: 'cluster-file',
     ...(Array.isArray(file.encryption) && { recipients: file.encryption }),
     ...(file.members && { members: file.members.map(({ name, address }) => ({ name, address })) }),
+    ...(purpose && { purpose }),
   }),
 })
 
