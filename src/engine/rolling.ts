@@ -99,8 +99,9 @@ function queues(
   return { underWay, toRetry, waiting }
 }
 
-function isCanaryTime({ canaries, lanes }: Rolling, { finished, dropped }: RollingState): boolean {
-  return finished < Math.min(canaries, lanes.length - dropped)
+/** A node that needed no work proves nothing about the work. */
+function isCanaryTime({ canaries, lanes }: Rolling, { finished, skipped, dropped }: RollingState): boolean {
+  return finished - skipped < canaries && finished + dropped < lanes.length
 }
 
 function mustSoak(rolling: Rolling, state: RollingState): boolean {

@@ -1,8 +1,8 @@
 // Computes the state of a run from its events.
 import { Failed } from '../base/errors.ts'
-import type { During, NodeName, PartId, Plan, Verdict } from '../plan/types.ts'
+import type { During, Lane, NodeName, PartId, Plan, Verdict } from '../plan/types.ts'
 import type { Driver, NodeBehind, RunEvent, StepPresence, Stop } from './events.ts'
-import { visitPlan } from './plan-parts.ts'
+import { visitParts, visitPlan } from './plan-parts.ts'
 
 type StepState = (
   | { readonly is: 'not-started' }
@@ -44,6 +44,8 @@ export interface RollingState {
   /** In order. */
   readonly choices: readonly { readonly node: NodeName; readonly because: string }[]
   readonly finished: number
+  /** Of the finished lanes, those that found all their steps done. */
+  readonly skipped: number
   readonly dropped: number
 }
 
@@ -79,6 +81,7 @@ interface MutableRolling {
   readonly choices: { readonly node: NodeName; readonly because: string }[]
   soaked: boolean
   finished: number
+  skipped: number
   dropped: number
 }
 
@@ -99,6 +102,7 @@ export function initialState({ run, plan, by }: Started): RunState {
         choices: [],
         soaked: false,
         finished: 0,
+        skipped: 0,
         dropped: 0,
       }),
   })
@@ -131,11 +135,19 @@ export function followRun(from: RunState): FollowedRun {
   let status = from.status
 
   const bracketOf = new Map<PartId, During>()
+  const lanesOf = new Map<PartId, ReadonlyMap<NodeName, Lane>>()
   visitPlan(plan, {
     during: during => {
       for (const id of [during.id, during.open.id, during.close.id]) bracketOf.set(id, during)
     },
+    rolling: ({ id, lanes }) => lanesOf.set(id, new Map(lanes.map(lane => [lane.node, lane]))),
   })
+
+  function isSkipped(rolling: PartId, node: NodeName): boolean {
+    const its: StepState[] = []
+    visitParts(lanesOf.get(rolling)?.get(node)?.parts ?? [], { step: ({ id }) => its.push(inPlan(steps, id)) })
+    return its.length > 0 && its.every(step => step.is === 'finished' && step.found === 'in-place')
+  }
 
   const attemptOf = (part: PartId): number => inPlan(steps, part).attempt
 
@@ -219,6 +231,7 @@ export function followRun(from: RunState): FollowedRun {
         const rolling = inPlan(rollings, event.rolling)
         rolling.lanes.set(event.node, { is: 'finished', because: reasonOf(rolling, event.node) })
         rolling.finished++
+        if (isSkipped(event.rolling, event.node)) rolling.skipped++
         break
       }
       case 'lane-stopped': {

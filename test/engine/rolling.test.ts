@@ -83,6 +83,19 @@ test('canaries go one at a time, then soak, then the window slides', async () =>
   expect(cluster.violations).toEqual([])
 })
 
+test('a node that is done already is no canary', async () => {
+  const cluster = new FakeCluster(agents(5), 3)
+  await new Workstation(cluster).execute(agentsPlan(agents(2), {}))
+  const workstation = new Workstation(cluster)
+
+  await workstation.execute(agentsPlan(agents(5), { atMost: 3, canaries: 1, soak: 600 }))
+
+  const order = workstation.told.flatMap(event =>
+    event.event === 'lane-started' ? [event.node] : event.event === 'soaked' ? ['soaked'] : [],
+  )
+  expect(order).toEqual(['a1', 'a2', 'a3', 'soaked', 'a4', 'a5'])
+})
+
 test('a canary that stops opens no window, whatever the budget', async () => {
   const cluster = new FakeCluster(agents(4), 4)
   cluster.fault('a1', 'script-fails')
