@@ -6,8 +6,9 @@ import { compareNames } from '../cluster/ranks.ts'
 import type { RunOutcome, Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
+import { acceptFlags } from '../plan/accept-flags.ts'
 import { ranges } from '../plan/ranges.ts'
-import type { PartId } from '../plan/types.ts'
+import type { PartId, Plan } from '../plan/types.ts'
 import { sayDataInPlace } from '../restore/swap/outcome.ts'
 import type { ExplainedRun } from './aftermath.ts'
 import { adviceOnMissingAgents, finishedWithNodesBehind } from './missing-agents.ts'
@@ -122,9 +123,19 @@ function failed({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, during
     next: [
       ...(stop.stillRuns ?? []),
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
-      `then ${again === 'dcosctl status' ? 'look' : 'try'} again:  ${again}`,
+      `then ${again === 'dcosctl status' ? 'look' : 'try'} again:  ${again}${wayFlags(plan)}`,
     ],
   })
+}
+
+/** Without them, the next try would take another kind of backup, or be refused. */
+function wayFlags({ runbook, stages, accepted }: Plan): string {
+  if (runbook !== 'backup') return ''
+  const ways = stages
+    .flatMap(({ parts }) => parts)
+    .flatMap(part => (part.kind === 'step' && 'way' in part.action ? [part.action.way] : []))
+    .flatMap(way => (way === 'files' ? [] : ` --way ${way}`))
+  return ways.join('') + acceptFlags(accepted)
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'

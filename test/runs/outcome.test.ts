@@ -1,10 +1,11 @@
 // How a run's end is told: the exit code of each reason, the state of the nodes, and what to type next.
 import { describe, expect, test } from 'vitest'
 import { backup } from '../../runbooks/backup.ts'
+import { backupStopped } from '../../runbooks/backup-stopped.ts'
 import { upgrade } from '../../runbooks/upgrade.ts'
 import type { DcosctlError } from '../../src/base/errors.ts'
 import type { RunEvent, RunOutcome, Stop } from '../../src/engine/events.ts'
-import { fold } from '../../src/engine/state.ts'
+import { fold, initialState } from '../../src/engine/state.ts'
 import { runError } from '../../src/runs/outcome.ts'
 import { reportRun } from '../../src/runs/report.ts'
 import { factsOf, optionsFor } from '../runbooks/facts.ts'
@@ -12,7 +13,7 @@ import { factsOf, optionsFor } from '../runbooks/facts.ts'
 const facts = factsOf({ masters: 3, agents: 12 })
 const run = '2026-11-20T020000Z-7f3a'
 const by = { user: 'ann', host: 'control-1', pid: 7, token: 1 }
-const started: RunEvent = { event: 'run-started', run, plan: upgrade(facts, optionsFor(facts)), by }
+const started = { event: 'run-started', run, plan: upgrade(facts, optionsFor(facts)), by } as const
 const gate = 'masters/m2/all-serving'
 const step = 'masters/m2/upgrade'
 
@@ -200,4 +201,26 @@ test.each([
   const { text } = reportRun({ run, outcome: { run: 'finished' }, state })
 
   expect(text.split('\n').slice(-3, -1)).toEqual([first, expect.stringContaining('take a new backup')])
+})
+
+describe('a backup that has failed is tried again in the same way', () => {
+  const { patience } = optionsFor(facts)
+  const options = { store: '/backups', encryption: 'none' } as const
+  const accepted = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
+
+  test.each([
+    ['', backup(facts, { ...options, way: 'files' }, patience.cluster)],
+    [' --way api', backup(facts, { ...options, way: 'api' }, patience.cluster)],
+    [' --way stopped', backupStopped(facts, { ...options, patience, accepted: [] })],
+    [
+      " --way stopped --accept single-master-outage --reason '…'",
+      backupStopped(factsOf({ masters: 1, agents: 0 }), { ...options, patience, accepted }),
+    ],
+  ])('dcosctl backup%s', (flags, plan) => {
+    const stop = { part: 'backup/take', why: 'step', reason: 'the store is full' } as const
+
+    const ending = runError({ run, outcome: { run: 'failed', stop }, state: initialState({ ...started, plan }) })
+
+    expect(ending?.next).toEqual([`then try again:  dcosctl backup${flags}`])
+  })
 })
