@@ -1,7 +1,7 @@
 // Gates that several runbooks use.
 
 import type { AgentFacts, Facts } from '../src/cluster/facts.ts'
-import type { Check } from '../src/plan/checks.ts'
+import type { Baseline, Check } from '../src/plan/checks.ts'
 import type { Gate, NodeName, TimeLimit } from '../src/plan/types.ts'
 import { gate } from '../src/plan/words.ts'
 
@@ -61,13 +61,26 @@ export const noDeployments = (patience: TimeLimit): Asked =>
 
 export type RegisteredAgent = Pick<AgentFacts, 'name' | 'address' | 'id'>
 
+interface NotCompared {
+  readonly otherAgents?: readonly RegisteredAgent[]
+  readonly unreachable?: Baseline['unreachable']
+}
+
 /** Compares with what the plan saw. */
 export const asBefore = (
   agents: readonly RegisteredAgent[],
   { frameworkId, apps }: Facts['marathon'],
   patience: TimeLimit,
+  { otherAgents = [], unreachable = [] }: NotCompared = {},
 ): Asked => {
-  const baseline = { frameworkId, agents: agents.map(({ name, address, id }) => ({ node: name, address, id })), apps }
+  const known = (list: typeof agents) => list.map(({ name, address, id }) => ({ node: name, address, id }))
+  const baseline = {
+    frameworkId,
+    agents: known(agents),
+    ...(otherAgents.length > 0 && { otherAgents: known(otherAgents) }),
+    ...(unreachable.length > 0 && { unreachable }),
+    apps,
+  }
   return gate('as-before', 'Agents and apps are as healthy as before', { ask: 'as-before', baseline }, patience)
 }
 

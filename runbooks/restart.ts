@@ -57,7 +57,10 @@ export function restart(options: RestartOptions): DcosPlan {
     lock: masters.length > 0 ? lockFor(allMasters) : 'changing',
     onFailure: 'pause',
     cluster,
-    title: `Restart DC/OS on ${ranges(names).join(', ')} of ${cluster.name}`,
+    title:
+      names.length === 0
+        ? `Restart nothing on ${cluster.name}: Mesos lists no agents`
+        : `Restart DC/OS on ${ranges(names).join(', ')} of ${cluster.name}`,
     notes: notes(
       `Reason: ${options.reason}`,
       ...(masters.length > 0 ? notesOfOrder(masters, allMasters.length === 1, 'restarted') : []),
@@ -83,7 +86,9 @@ export function restart(options: RestartOptions): DcosPlan {
       ]),
       stage('after', 'Compare with the cluster before the restart', [
         // All of them have to find a new leader when masters restart.
-        asBefore(masters.length > 0 ? [...agents, ...otherAgents] : agents, marathon, patience.cluster),
+        masters.length > 0
+          ? asBefore([...agents, ...otherAgents], marathon, patience.cluster)
+          : asBefore(agents, marathon, patience.cluster, { otherAgents }),
       ]),
     ),
   }

@@ -2,6 +2,7 @@
 import type { Facts } from '../src/cluster/facts.ts'
 import { byRank, compareNames } from '../src/cluster/ranks.ts'
 import type { Role, UpgradeScript } from '../src/plan/actions.ts'
+import type { Baseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Acceptance } from '../src/plan/types.ts'
 import { gate, stage, stages, step } from '../src/plan/words.ts'
@@ -25,6 +26,8 @@ export interface UpgradeOptions {
   readonly agents: AgentLimits
   readonly patience: Waits
   readonly accepted: readonly Acceptance[]
+  /** Agents that Mesos has lost. */
+  readonly unreachable?: Baseline['unreachable']
   /** If `upgrade prepare` generated the script. */
   readonly bundle?: BundlePlace
 }
@@ -89,7 +92,7 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
           { ask: 'one-version', nodes: everyNode, version: script.to },
           patience.cluster,
         ),
-        asBefore(agents, facts.marathon, patience.cluster),
+        asBefore(agents, facts.marathon, patience.cluster, { unreachable: options.unreachable }),
         ...(options.bundle ? serveToNewNodes(options.bundle) : []),
       ]),
     ),

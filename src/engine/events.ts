@@ -41,7 +41,12 @@ const stop = z.object({
 export type Stop = Immutable<z.infer<typeof stop>>
 
 /** A node that was not in the plan, and lacks what the run gave to all others. */
-const nodeBehind = z.object({ node, saw: text })
+const nodeBehind = z.object({
+  node,
+  saw: text,
+  /** Its id, if the cluster has lost it. */
+  lostId: text.exactOptional(),
+})
 export type NodeBehind = Immutable<z.infer<typeof nodeBehind>>
 
 export const runEvent = z.discriminatedUnion('event', [

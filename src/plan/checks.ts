@@ -9,13 +9,20 @@ const names = z.array(nodeName)
 const appBaseline = z.strictObject({ id: appId, instances: z.number(), running: z.number(), unhealthy: z.number() })
 export type AppBaseline = Immutable<z.infer<typeof appBaseline>>
 
+const knownAgents = z.array(z.strictObject({ node: nodeName, address: z.ipv4(), id: mesosId }))
+
 /** The cluster when the plan was made. */
 const baseline = z.strictObject({
   frameworkId: mesosId.nullable(),
   /** To find agents again that Mesos no longer lists. */
-  agents: z.array(z.strictObject({ node: nodeName, address: z.ipv4(), id: mesosId })),
+  agents: knownAgents,
+  /** Not compared at the end, but earlier gates wait for them. */
+  otherAgents: knownAgents.exactOptional(),
+  /** Ids that Mesos had lost already, and since when: they are no newcomers. */
+  unreachable: z.array(z.strictObject({ id: line, since: line })).exactOptional(),
   apps: z.array(appBaseline),
 })
+export type Baseline = Immutable<z.infer<typeof baseline>>
 
 export const check = z.discriminatedUnion('ask', [
   /**

@@ -5,13 +5,13 @@ import type { NodeBehind } from '../engine/events.ts'
 import type { Membership, MissingNode } from '../engine/ports.ts'
 import { registryOf } from '../mesos/registry.ts'
 import type { Action, UpgradeScript } from '../plan/actions.ts'
-import type { Check } from '../plan/checks.ts'
+import type { Baseline, Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { rollingsOf } from '../plan/estimate.ts'
 import { discoverAgents, leadingMesos, type NamedAgent, nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
 import { askNode } from '../survey/node.ts'
 import { forgetSharedAnswers } from '../survey/shared-answer.ts'
-import { findLostAgents } from '../survey/unreachable-agents.ts'
+import { findLostAgents, nameOfLostAgent, unreachableAgents } from '../survey/unreachable-agents.ts'
 import type { World } from '../world/world.ts'
 
 export const membership: Membership<Action, Check, World> = {
@@ -39,19 +39,42 @@ export const membership: Membership<Action, Check, World> = {
     const planned = new Set(plannedAgents(plan)?.map(({ id }) => id))
     const newcomers = (await discoverAgents(world)).filter(({ id }) => !planned.has(id))
     const byName = [...new Map(newcomers.map(agent => [agent.name, agent])).values()]
-    return (await mapParallel(byName, nodesAtOnce, agent => compareWithScript(world, agent, script))).flat()
+    const compared = await mapParallel(byName, nodesAtOnce, agent => compareWithScript(world, agent, script))
+    const asked = new Set([...planned, ...newcomers.map(({ id }) => id)])
+    return [...compared.flat(), ...(await findLostNewcomers(plan, world, asked))]
   },
 }
 
+/** Agents that have joined and were lost again. Nobody can tell what they run. */
+async function findLostNewcomers(
+  plan: DcosPlan,
+  world: World,
+  asked: ReadonlySet<string>,
+): Promise<readonly NodeBehind[]> {
+  if ((await readAgents(world)).unreachable === 0) return []
+  const lostBefore = new Map(
+    baselinesOf(plan).flatMap(({ unreachable = [] }) => unreachable.map(({ id, since }) => [id, since])),
+  )
+  return (await unreachableAgents(world))
+    .filter(({ id, since }) => !asked.has(id) && lostBefore.get(id) !== since)
+    .map(agent => ({ node: nameOfLostAgent(agent), saw: "is unreachable, and can't be checked", lostId: agent.id }))
+}
+
 /** Undefined unless the plan goes from node to node and compares the agents. A reinstallation itself marks old ids gone. */
-function plannedAgents(plan: DcosPlan): readonly { readonly node: string; readonly id: string }[] | undefined {
-  const baselines = plan.stages
-    .flatMap(({ parts }) => parts)
-    .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : []))
+function plannedAgents(plan: DcosPlan): Baseline['agents'] | undefined {
   // A restart has no rolling if Mesos had lost all agents.
   const isNodeByNode = rollingsOf(plan).length > 0 || plan.runbook === 'restart-nodes'
-  return isNodeByNode && baselines.length > 0 ? baselines.flatMap(({ agents }) => agents) : undefined
+  return isNodeByNode && baselinesOf(plan).length > 0 ? agentsKnownTo(plan) : undefined
 }
+
+const baselinesOf = ({ stages }: DcosPlan): readonly Baseline[] =>
+  stages
+    .flatMap(({ parts }) => parts)
+    .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : []))
+
+/** Those that the plan works on, and those that its gates only wait for. */
+export const agentsKnownTo = (plan: DcosPlan): Baseline['agents'] =>
+  baselinesOf(plan).flatMap(({ agents, otherAgents = [] }) => [...agents, ...otherAgents])
 
 /** Of an upgrade or a new configuration. */
 export function scriptOf({ stages }: DcosPlan): UpgradeScript | undefined {

@@ -6,11 +6,15 @@ import { restartOn } from '../dcos/units.ts'
 import type { Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
+import { acceptFlags } from '../plan/accept-flags.ts'
 import { rollingsOf } from '../plan/estimate.ts'
 import type { NodeName } from '../plan/types.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 
 const maxNamed = 2
+
+const forgetCommand = (id: string): string =>
+  `dcosctl agent forget ${quoteIfNeeded(id)} --accept agent-may-return --reason '…'`
 
 const laneOf = ({ rollings }: RunState, node: NodeName) =>
   [...rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
@@ -26,7 +30,7 @@ export function adviceOnMissingAgents(
   const aboutAbsent = absent
     .slice(0, maxNamed)
     .flatMap(({ node, id }) => [
-      `if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  dcosctl agent forget ${quoteIfNeeded(id)} --accept agent-may-return --reason '…'`,
+      `if ${node} is gone for good, ${laneOf(state, node) ? 'it leaves the run' : 'remove its id'}:  ${forgetCommand(id)}`,
       ...(canBeHeld(node) ? [`or leave ${node} for later:  dcosctl run hold ${node} --reason '…'`] : []),
     ])
   const atRolling = rollingsOf(state.plan).find(({ id }) => id === stop.part)
@@ -56,13 +60,17 @@ export function finishedWithNodesBehind({ run, plan, status }: RunState): Dcosct
   )
   const url = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
   const shownUrl = url !== undefined && url === withoutCredentials(url) ? quoteIfNeeded(url) : 'URL'
-  const accept = plan.accepted.map(({ what }) => ` --accept ${what}`).join('')
   const [agents, them] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
   return new DcosctlError('CHECK_FAILED', {
     what: `Run ${run} has finished, but ${agents} joined meanwhile. ${listSome(groups, '; ')}.`,
     state: `The nodes of the plan are done. The run did not touch ${them}.`,
     next: [
-      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${accept}${accept && " --reason '…'"}`,
+      ...behind
+        .flatMap(({ node, lostId }) =>
+          lostId === undefined ? [] : `bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
+        )
+        .slice(0, maxNamed),
+      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${acceptFlags(plan.accepted)}`,
     ],
   })
 }

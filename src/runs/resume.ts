@@ -25,6 +25,7 @@ import { drive, type RunFlags } from './drive.ts'
 import { type KnownRun, readableRun } from './find-run.ts'
 import { listen } from './interruption.ts'
 import { refuseWhatOthersCanWrite } from './journal-owner.ts'
+import { agentsKnownTo } from './membership.ts'
 
 interface Way {
   readonly how: Again
@@ -209,9 +210,8 @@ function learnNodes(world: World, plan: DcosPlan): void {
       if (role !== 'master') world.addAgents([{ name, address }])
       if (plan.accepted.some(({ what }) => what === emptyMachine)) world.mayBeEmpty?.add(name)
     }
-    if (part.kind !== 'gate' || part.check.ask !== 'as-before') continue
-    const { agents } = part.check.baseline
-    world.addAgents(agents.map(({ node, address }) => ({ name: node, address })))
-    for (const { node, address } of agents) world.plannedNames?.set(address, node)
   }
+  const agents = agentsKnownTo(plan)
+  world.addAgents(agents.map(({ node, address }) => ({ name: node, address })))
+  for (const { node, address } of agents) world.plannedNames?.set(address, node)
 }

@@ -14,9 +14,10 @@ import { largestAnswer, type World } from '../world/world.ts'
 /** Addresses by id. */
 type Hosts = ReadonlyMap<string, string>
 
+const agentList = z.array(z.object({ address: z.string(), id: z.string() }))
 const plannedAgents = z.object({
   ask: z.literal('as-before'),
-  baseline: z.object({ agents: z.array(z.object({ address: z.string(), id: z.string() })) }),
+  baseline: z.object({ agents: agentList, otherAgents: agentList.default([]) }),
 })
 
 /** From upgrades, restarts and drains that ran on this workstation. */
@@ -26,7 +27,7 @@ export async function hostsInJournals({ file }: World): Promise<Hosts> {
   const gates = parts.flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
   const known = gates.flatMap(part => {
     const plan = part.kind === 'gate' ? plannedAgents.safeParse(part.check).data : undefined
-    return plan?.baseline.agents ?? []
+    return plan ? [...plan.baseline.agents, ...plan.baseline.otherAgents] : []
   })
   return new Map(known.map(({ id, address }) => [id, address]))
 }

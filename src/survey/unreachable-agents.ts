@@ -43,13 +43,16 @@ export async function unreachableAgents(world: World, identity?: string): Promis
   })
 }
 
-/** The unreachable agents that nobody has drained. One whose host is not known goes by its id. */
+/** One whose host is not known goes by its id. */
+export const nameOfLostAgent = ({ id, host }: UnreachableAgent): NodeName => ('node' in host ? host.node : plainName(id))
+
+/** The unreachable agents that nobody has drained. */
 export const findLostAgents = async (
   world: World,
 ): Promise<readonly { readonly node: NodeName; readonly id: string }[]> =>
   (await unreachableAgents(world))
     .filter(({ deactivated }) => !deactivated)
-    .map(({ id, host }) => ({ node: 'node' in host ? host.node : plainName(id), id }))
+    .map(agent => ({ node: nameOfLostAgent(agent), id: agent.id }))
 
 interface Remembered {
   readonly known: ReadonlyMap<string, string>

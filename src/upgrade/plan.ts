@@ -11,14 +11,16 @@ import { listSome } from '../cluster/list-some.ts'
 import { compareNames } from '../cluster/ranks.ts'
 import { patienceOf, seconds } from '../config/time-limits.ts'
 import { fetchScript, packagesOfScript, versionsOfScript } from '../dcos/upgrade-script.ts'
+import { registryOf } from '../mesos/registry.ts'
 import type { UpgradeScript } from '../plan/actions.ts'
+import type { Baseline } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance } from '../plan/types.ts'
 import { webUrl } from '../plan/values.ts'
 import { sha256 } from '../store/bytes.ts'
 import { withEstimates } from '../survey/estimates.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
-import { discoverAgents } from '../survey/mesos-leader.ts'
+import { discoverAgents, leadingMesos, readAgents } from '../survey/mesos-leader.ts'
 import { surveyWithAgents } from '../survey/survey.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { bundleToServe } from './bundle/plan-finish.ts'
@@ -51,11 +53,17 @@ export async function planUpgrade(world: World, flags: UpgradeFlags, by: string)
     agents: { ...file.upgrade.agents, soak: seconds(file.upgrade.agents.soak) },
     patience: patienceOf(file),
     accepted,
+    unreachable: await findUnreachableIds(world),
     ...(!flags.withoutBundle && (await bundleToServe(world, facts, script))),
   })
   const done = [...facts.masters, ...facts.agents].filter(({ version }) => version !== script.from)
   const estimated = await withEstimates(plan, new Set(done.map(({ name }) => name)))
   return withSignatureNote(world, { ...estimated, madeFrom: { command: 'upgrade', scriptUrl: url } })
+}
+
+async function findUnreachableIds(world: World): Promise<Baseline['unreachable']> {
+  if ((await readAgents(world)).unreachable === 0) return []
+  return (await registryOf(await leadingMesos(world))).unreachable.map(({ id, since }) => ({ id, since }))
 }
 
 /** Asks little, so that a node with a problem is a finding of the rehearsal. @throws DcosctlError USAGE or REFUSED */

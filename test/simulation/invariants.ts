@@ -50,6 +50,7 @@ export function checkEnd(simulation: Simulation, { run, plan, dropped }: RunStat
     const isListed = cluster.fake.agents.some(each => each.id === id) && !cluster.isGone(agent)
     return isListed && isOld(cluster.listedSince.get(id))
   })
+  const unreachable = cluster.agents.filter(agent => cluster.isUnreachable(agent) && !cluster.isGone(agent))
   const lanes = plan.stages.flatMap(({ parts }) => parts.flatMap(part => (part.kind === 'rolling' ? part.lanes : [])))
   const planned = lanes.filter(({ node }) => !dropped.has(node)).map(({ node }) => simulation.machineNamed(node))
   const isDone = (machine: Machine): boolean => {
@@ -57,7 +58,7 @@ export function checkEnd(simulation: Simulation, { run, plan, dropped }: RunStat
       return !planned.includes(machine) || machine.restartedBy.some(unit => unit.includes(run))
     return plan.runbook === 'forget-agent' || machine.has(scenario.target)
   }
-  for (const machine of [...cluster.masters, ...listed])
+  for (const machine of [...cluster.masters, ...listed, ...unreachable])
     if (!isDone(machine) && !named.includes(machine))
       trace.violate('the end tells the truth', `"${plan.title}" has finished without a word about ${machine.name}`)
 }

@@ -22,6 +22,10 @@ test('no invariant breaks in 300 seeds', { tags: ['long'] }, async () => {
   expect(toReach.filter(kind => !lines.some(line => line.startsWith(`reached ${kind}:`)))).toEqual([])
 })
 
+test.each([['an agent that a partial restart only waits for is forgotten', '7272']])('%s', async (_, seed) => {
+  expect(await play(`${seed}-${seed}`)).toContain('0 of 1 seeds failed')
+})
+
 test('a seed plays the same each time, but for the random end of the names of runs', async () => {
   const [first, second] = (await Promise.all([play('53'), play('53')])).map(text => text.replaceAll(/Z-\w{4}/g, 'Z'))
 

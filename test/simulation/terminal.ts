@@ -89,6 +89,9 @@ async function judge(simulation: Simulation, ending: NonNullable<Answer['report'
   if (!state) return
   checkDropped(simulation, state)
   if (ending?.status !== 'finished') return
-  const named = (ending.behind ?? []).flatMap(({ node }) => simulation.machineNamed(node) ?? [])
+  const named = (ending.behind ?? []).flatMap(
+    ({ node, lostId }) =>
+      simulation.cluster.agents.find(agent => agent.node.idOnDisk === lostId) ?? simulation.machineNamed(node) ?? [],
+  )
   checkEnd(simulation, state, named)
 }
