@@ -3,18 +3,17 @@
 import { because, DcosctlError } from '../base/errors.ts'
 import { pollUntil } from '../base/poll.ts'
 import { whoami } from '../cli/whoami.ts'
-import { seconds } from '../config/time-limits.ts'
 import { LockLost } from '../engine/errors.ts'
 import type { Hold } from '../engine/ports.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { World } from '../world/world.ts'
-import { bootClock } from '../zookeeper/session/clock.ts'
 import { ConnectionLost, SessionExpired } from '../zookeeper/session/errors.ts'
 import type { Session } from '../zookeeper/session/session.ts'
 import type { Claim } from './claim.ts'
 import { refuseIfLockedOnDisks, releaseLostOnDisks, takeDiskClaim } from './disks/claim.ts'
 import { processAlive } from './process-alive.ts'
-import { openLockSession } from './session.ts'
+import { releaseWithNewSession } from './release.ts'
+import { claimOptions, oldSessionEndsWithin, openLockSession } from './session.ts'
 import { adoptClaim, resumeClaim, takeClaim } from './zookeeper/claim.ts'
 import { NoClaim } from './zookeeper/errors.ts'
 import type { ClaimNode, ReadingNode } from './zookeeper/format.ts'
@@ -33,14 +32,6 @@ export const noLock: AcquiredLock = {
   hold: { token: 0, lost: new AbortController().signal, assertHeld: async () => {} },
   release: async () => {},
 }
-
-export const claimOptions = (session: Session, run: string) => ({
-  session,
-  clock: bootClock,
-  run,
-  who: whoami(),
-  now: () => new Date(),
-})
 
 /** @throws Claimed, or DcosctlError LOCKED while a run that only reads is active */
 export async function lockForChanges(
@@ -64,7 +55,7 @@ export async function lockForChanges(
       throw error
     },
   )
-  if (!reader) return acquired(claim, run)
+  if (!reader) return acquired(world, session, claim, run)
   await claim.release()
   throw new DcosctlError('LOCKED', {
     what: `Run ${reader.run} (${reader.runbook}) by ${reader.who.user}@${reader.who.host} has held a read lock on this cluster since ${reader.since}. Nothing can be changed until it has ended.`,
@@ -72,9 +63,6 @@ export async function lockForChanges(
     next: ['see whether it has ended:  dcosctl status'],
   })
 }
-
-/** Seconds to wait for the session of a process that died. */
-const oldSessionEndsWithin = ({ file }: World): number => seconds(file.zookeeper.sessionTimeout) * 1.5
 
 /** Waits for locks of dead processes on this workstation: they end with their sessions. */
 function livingReaders(world: World, session: Session): Promise<readonly ReadingNode[]> {
@@ -90,27 +78,32 @@ function livingReaders(world: World, session: Session): Promise<readonly Reading
 /** If our previous process died, waits until its session has expired. */
 export async function resumeLock(world: World, session: Session, run: string): Promise<AcquiredLock> {
   const ghostWithin = oldSessionEndsWithin(world) * 1000
-  return acquired(await resumeClaim({ ...claimOptions(session, run), ghostWithin }), run)
+  return acquired(world, session, await resumeClaim({ ...claimOptions(session, run), ghostWithin }), run)
 }
 
-export const adoptLock = async (_world: World, session: Session, run: string): Promise<AcquiredLock> =>
-  acquired(await adoptClaim(claimOptions(session, run)), run)
+export const adoptLock = async (world: World, session: Session, run: string): Promise<AcquiredLock> =>
+  acquired(world, session, await adoptClaim(claimOptions(session, run)), run)
 
-const acquired = (claim: Claim, run: string): AcquiredLock => ({
-  hold: claim.hold,
-  async release(how) {
-    const { lost } = claim.hold
-    if (lost.aborted && how === 'waits') return // Nothing is ours any more; the journal says why.
-    // The run has ended, but its lock remains until a resume releases it.
-    if (lost.aborted) throw lost.reason
-    try {
-      await (how === 'ended' ? claim.release() : claim.leave())
-    } catch (error) {
-      if (error instanceof DcosctlError) throw error
-      throw new LockLost(`it could not be released: ${because(error)}`, run, error)
-    }
-  },
-})
+function acquired(world: World, session: Session, claim: Claim, run: string): AcquiredLock {
+  const { lost } = claim.hold
+  const asLockLost = (error: unknown) =>
+    error instanceof DcosctlError ? error : new LockLost(`it could not be released: ${because(error)}`, run, error)
+  return {
+    hold: claim.hold,
+    async release(how) {
+      if (lost.aborted && how === 'waits') return // Nothing is ours any more; the journal says why.
+      try {
+        lost.throwIfAborted()
+        await (how === 'ended' ? claim.release() : claim.leave())
+      } catch (error) {
+        if (how === 'waits') throw asLockLost(error)
+        // ZooKeeper may still know this session, which would count as somebody at work.
+        await session.close()
+        if (!(await releaseWithNewSession(world, run))) throw asLockLost(error)
+      }
+    },
+  }
+}
 
 export async function lockForReading(
   world: World,

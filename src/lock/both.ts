@@ -2,20 +2,18 @@
 //
 // The run relies on the disks. The lock in ZooKeeper, while it answers, keeps out other operators.
 
-import { because, ifThere } from '../base/errors.ts'
-import { pollUntil } from '../base/poll.ts'
+import { because, Failed, ifThere } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { World } from '../world/world.ts'
-import { NoClusterId } from '../zookeeper/session/cluster-id.ts'
-import { ConnectionLost, NoServer, SessionExpired } from '../zookeeper/session/errors.ts'
+import { ConnectionLost, SessionExpired } from '../zookeeper/session/errors.ts'
 import type { Session } from '../zookeeper/session/session.ts'
-import { type AcquiredLock, adoptLock, claimOptions, diskClaimOptions, lockForChanges, resumeLock } from './acquire.ts'
+import { type AcquiredLock, adoptLock, diskClaimOptions, lockForChanges, resumeLock } from './acquire.ts'
 import type { Claim } from './claim.ts'
 import { adoptDiskClaim, resumeDiskClaim, takeDiskClaim } from './disks/claim.ts'
-import { openLockSession, reopenLockSession } from './session.ts'
-import { adoptClaim } from './zookeeper/claim.ts'
-import { Claimed, NoClaim } from './zookeeper/errors.ts'
+import { releaseWithNewSession } from './release.ts'
+import { isDown, openLockSession, reopenLockSession } from './session.ts'
+import { NoClaim } from './zookeeper/errors.ts'
 
 export interface LockWithSession {
   /** Missing if the run has none, or ZooKeeper was down. Close it when the run has ended. */
@@ -30,7 +28,7 @@ export async function lockBoth(world: World, plan: DcosPlan, run: string, folder
   try {
     first = session && (await lockForChanges(world, session, plan, run))
     const claiming = { ...diskClaimOptions(plan, run), kind: 'changing', ...above(first) } as const
-    return combined(world, run, session, first, await takeDiskClaim(world, claiming))
+    return combined(world, run, { session, first }, await takeDiskClaim(world, claiming))
   } catch (error) {
     await first?.release('ended').catch(left => process.emitWarning(because(left)))
     await session?.close()
@@ -45,13 +43,25 @@ export const again = {
 }
 export type Again = keyof typeof again
 
-/** For a resume. @throws Claimed, NoClaim, DcosctlError */
-export async function lockBothAgain(world: World, folder: string, run: string, how: Again): Promise<LockWithSession> {
+/** For a resume. A run that `hasEnded` may have only one of them left. @throws Claimed, NoClaim, DcosctlError */
+export async function lockBothAgain(
+  world: World,
+  folder: string,
+  run: string,
+  how: Again,
+  hasEnded: boolean,
+): Promise<LockWithSession> {
   const { open, take, takeOnDisks } = again[how]
   const session = await ifThere(open(world, folder), isDown)
   try {
     const first = session && (await ifThere(take(world, session, run), isUnclaimed))
-    return combined(world, run, session, first, await takeOnDisks(world, { run, who: whoami(), ...above(first) }))
+    try {
+      const disks = await takeOnDisks(world, { run, who: whoami(), ...above(first) })
+      return combined(world, run, { session, first }, disks)
+    } catch (error) {
+      if (hasEnded && first && error instanceof NoClaim) return { session, lock: first }
+      throw error
+    }
   } catch (error) {
     session?.detach() // It may be the session of a driver that is alive.
     throw error
@@ -60,13 +70,12 @@ export async function lockBothAgain(world: World, folder: string, run: string, h
 
 const above = (first: AcquiredLock | undefined) => (first ? { above: first.hold.token } : {})
 
-function combined(
-  world: World,
-  run: string,
-  session: Session | undefined,
-  first: AcquiredLock | undefined,
-  disks: Claim,
-): LockWithSession {
+interface InZookeeper {
+  readonly session: Session | undefined
+  readonly first: AcquiredLock | undefined
+}
+
+function combined(world: World, run: string, { session, first }: InZookeeper, disks: Claim): LockWithSession {
   return {
     session,
     lock: {
@@ -82,52 +91,27 @@ function combined(
           return disks.leave()
         }
         try {
-          if (first && !first.hold.lost.aborted) await first.release('ended')
-          else {
-            // ZooKeeper may have come back with this session, which would count as somebody at work.
-            await session?.close()
-            await releaseInZookeeper(world, run)
-          }
-        } finally {
           await disks.release()
+        } finally {
+          await releaseInZookeeper(world, run, { session, first })
         }
       },
     },
   }
 }
 
-/** The lock in ZooKeeper outlives its session, and a restore brings it back. */
-async function releaseInZookeeper(world: World, run: string): Promise<void> {
-  if (await pollUntil(electedWithin, () => tryToRelease(world, run), Boolean)) return
-  process.emitWarning(
-    `ZooKeeper does not answer. If run ${run} still holds the lock later, release it:  dcosctl run abandon ${run} --lost --reason …`,
-  )
-}
-
-/** False while ZooKeeper is down, or has not forgotten the session that this run lost. */
-async function tryToRelease(world: World, run: string): Promise<boolean> {
-  const session = await ifThere(openLockSession(world, undefined), isDown)
-  if (!session) return false
+/** A failure is only a warning: the next run, on any host, sees on the disks that this one has ended. */
+async function releaseInZookeeper(world: World, run: string, { session, first }: InZookeeper): Promise<void> {
   try {
-    await ifThere(
-      adoptClaim(claimOptions(session, run)).then(claim => claim.release()),
-      isUnclaimed,
-    )
-    return true
+    if (first) return await first.release('ended')
+    await session?.close()
+    if (!(await releaseWithNewSession(world, run))) throw new Failed('it does not answer')
   } catch (error) {
-    if (error instanceof Claimed && error.claim?.run === run) return false
-    throw error
-  } finally {
-    await session.close()
+    process.emitWarning(
+      `Run ${run} may still hold its lock in ZooKeeper: ${because(error).replace(/\.$/, '')}. The next backup or other run releases it.`,
+    )
   }
 }
-
-/** Seconds for a ZooKeeper that was just started to elect a leader. */
-const electedWithin = 60
-
-/** Without data there is no /cluster-id either; the masters' own ids were checked at login. */
-const isDown = (error: unknown): boolean =>
-  [NoServer, ConnectionLost, SessionExpired, NoClusterId].some(kind => error instanceof kind)
 
 const isUnclaimed = (error: unknown): boolean =>
   [NoClaim, ConnectionLost, SessionExpired].some(kind => error instanceof kind)

@@ -4,13 +4,16 @@ import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { Failed, refused } from '../base/errors.ts'
+import { whoami } from '../cli/whoami.ts'
+import { seconds } from '../config/time-limits.ts'
 import { waitingFor } from '../output/waiting.ts'
 import { provesDown } from '../survey/outage.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
 import { openUnlessCutOff } from '../survey/zookeeper-session.ts'
 import { idInZookeeper } from '../world/kind.ts'
 import type { World } from '../world/world.ts'
-import { readClusterId } from '../zookeeper/session/cluster-id.ts'
+import { bootClock } from '../zookeeper/session/clock.ts'
+import { NoClusterId, readClusterId } from '../zookeeper/session/cluster-id.ts'
 import { ConnectionLost, NoServer, SessionExpired } from '../zookeeper/session/errors.ts'
 import { openSession, reopenSession, type Session } from '../zookeeper/session/session.ts'
 import { refuseIfLockedOnDisks } from './disks/claim.ts'
@@ -48,6 +51,21 @@ export async function reopenLockSession(world: World, folder: string): Promise<S
     throw error
   }
 }
+
+export const claimOptions = (session: Session, run: string) => ({
+  session,
+  clock: bootClock,
+  run,
+  who: whoami(),
+  now: () => new Date(),
+})
+
+/** Seconds to wait for the session of a process that died. */
+export const oldSessionEndsWithin = ({ file }: World): number => seconds(file.zookeeper.sessionTimeout) * 1.5
+
+/** Without data there is no /cluster-id either; the masters' own ids were checked at login. */
+export const isDown = (error: unknown): boolean =>
+  [NoServer, ConnectionLost, SessionExpired, NoClusterId].some(kind => error instanceof kind)
 
 /** Read-only. @throws Busy while a run changes the cluster, Claimed if its process has died */
 export async function refuseWhileBusy(world: World): Promise<void> {

@@ -1,10 +1,11 @@
-// Releases locks that killed processes of this workstation left, if no decision is needed.
+// Releases locks that ended runs, or killed processes of this workstation, have left, if no decision is needed.
 
 import { existsSync } from 'node:fs'
 import { whoami } from '../cli/whoami.ts'
 import { readRun, runFolder, runsFolder } from '../engine/runs.ts'
 import { resumeDiskClaim } from '../lock/disks/claim.ts'
 import { processAlive } from '../lock/process-alive.ts'
+import { hasEndedOnDisks, releaseWithNewSession } from '../lock/release.ts'
 import { Busy, Claimed } from '../lock/zookeeper/errors.ts'
 import type { ClaimNode } from '../lock/zookeeper/format.ts'
 import type { World } from '../world/world.ts'
@@ -26,6 +27,7 @@ export async function releasingLeftovers<T>(world: World, work: () => Promise<T>
 /** Returns false if the process is alive, or you have to decide what becomes of the run. */
 async function release(world: World, claim: ClaimNode, isDriven: boolean): Promise<boolean> {
   const { run, who } = claim
+  if (await hasEndedOnDisks(world, run)) return releaseWithNewSession(world, run)
   const me = whoami()
   // Without a driver the process id means nothing: after a reboot another program may have it.
   if (who.host !== me.host || (isDriven && processAlive(who.pid))) return false

@@ -96,7 +96,7 @@ async function continueRun(
   const interruption = listen()
   let both: LockWithSession
   try {
-    both = await lockAgain(world, plan.lock, folder, run, how)
+    both = await lockAgain(world, plan.lock, folder, run, how, outcomeOf(state) !== undefined)
   } catch (error) {
     interruption.off()
     if (!(error instanceof NoClaim && outcomeOf(state))) throw error
@@ -159,7 +159,7 @@ export async function releaseUnbegun(world: World, folder: string, run: string):
   // Its journal has no plan yet that could say which locks it needed.
   const isOnDisks = heldOn(await lookAtDisks(world)).some(({ node }) => node.run === run)
   const lock = isOnDisks ? 'changing-without-zookeeper' : 'changing'
-  const { session, lock: taken } = await lockAgain(world, lock, folder, run, 'resume')
+  const { session, lock: taken } = await lockAgain(world, lock, folder, run, 'resume', true)
   try {
     await taken.release('ended')
   } finally {
@@ -173,8 +173,9 @@ async function lockAgain(
   folder: string,
   run: string,
   how: Again,
+  hasEnded: boolean,
 ): Promise<LockWithSession> {
-  if (lock === 'changing-without-zookeeper') return lockBothAgain(world, folder, run, how)
+  if (lock === 'changing-without-zookeeper') return lockBothAgain(world, folder, run, how, hasEnded)
   const { open, take } = again[how]
   const session = await open(world, folder)
   try {

@@ -44,7 +44,8 @@ export async function unreachableAgents(world: World, identity?: string): Promis
 }
 
 /** One whose host is not known goes by its id. */
-export const nameOfLostAgent = ({ id, host }: UnreachableAgent): NodeName => ('node' in host ? host.node : plainName(id))
+export const nameOfLostAgent = ({ id, host }: UnreachableAgent): NodeName =>
+  'node' in host ? host.node : plainName(id)
 
 /** The unreachable agents that nobody has drained. */
 export const findLostAgents = async (

@@ -8,8 +8,8 @@ import { fakeWorld } from '../../fake-world.ts'
 const noLock = { exit: 0, stdout: 'token=0\nend=look\n', stderr: '' }
 
 /** `port`: where the ZooKeeper of its only master listens on this machine. */
-export function worldAt(port: number): World {
-  const { world, node } = fakeWorld({ masters: 1, agents: 0, file: { zookeeper: { sessionTimeout: '4s' } } })
+export function worldAt(port: number, sessionTimeout = '4s'): World {
+  const { world, node } = fakeWorld({ masters: 1, agents: 0, file: { zookeeper: { sessionTimeout } } })
   const host = {
     ...node('m1').host,
     run: async () => noLock,
