@@ -382,6 +382,7 @@
   .objects[].name: string
   .objects[].orElse: array
   .objects[].orElse[]: string
+  .objects[].purpose: '"before-upgrade"'
   .objects[].what: '"bootstrap-genconf" | "cluster-file" | "etcd" | "iam-database" | "known-hosts" | "marathon-groups" |
     "marathon-info" | "mesos-flags" | "mesos-maintenance-schedule" | "mesos-maintenance-status" | "mesos-quota" |
     "mesos-registry" | "mesos-roles" | "mesos-state" | "mesos-weights" | "metronome-jobs" | "node-files" |
@@ -467,6 +468,15 @@
   .baseline.apps[].running: number
   .baseline.apps[].unhealthy: number
   .baseline.frameworkId: null | string
+  .baseline.otherAgents: array
+  .baseline.otherAgents[]: object
+  .baseline.otherAgents[].address: string
+  .baseline.otherAgents[].id: string
+  .baseline.otherAgents[].node: string
+  .baseline.unreachable: array
+  .baseline.unreachable[]: object
+  .baseline.unreachable[].id: string
+  .baseline.unreachable[].since: string
 <check attributes-kept>:
   .: object
   .ask: '"attributes-kept"'
@@ -768,6 +778,7 @@
   .at: string
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .event: '"run-finished"'
@@ -916,7 +927,9 @@
   .objects[].content.members[]: object
   .objects[].content.members[].address: string
   .objects[].content.members[].name: string
+  .objects[].content.noMajority: boolean
   .objects[].content.notCompared: string
+  .objects[].content.purpose: string
   .objects[].content.recipients: array
   .objects[].content.recipients[]: string
   .objects[].content.serverVersion: string
@@ -1068,6 +1081,7 @@ agent forget:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1093,6 +1107,7 @@ apps apply:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1118,6 +1133,7 @@ apps cancel:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1173,6 +1189,7 @@ apps rollback:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1198,6 +1215,7 @@ backup:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1343,12 +1361,14 @@ backup prune:
   .: object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .copies: array
   .copies[]: object
   .copies[].behind: array
   .copies[].behind[]: object
+  .copies[].behind[].lostId: string
   .copies[].behind[].node: string
   .copies[].behind[].saw: string
   .copies[].decisions: array
@@ -1425,6 +1445,7 @@ backup remove:
   .: object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1529,6 +1550,7 @@ backup sign:
   .backup: string
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1821,6 +1843,7 @@ disk:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .cluster: object
@@ -1893,6 +1916,7 @@ frameworks cleanup:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -1954,6 +1978,7 @@ frameworks upgrade:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dcos: null | string
@@ -2163,6 +2188,7 @@ node activate:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2188,6 +2214,7 @@ node drain:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2261,6 +2288,7 @@ node reinstall:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2286,6 +2314,7 @@ node restart:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2317,6 +2346,7 @@ restore:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2342,6 +2372,7 @@ run abandon:
   .: object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2368,6 +2399,7 @@ run adopt:
   .: object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2459,6 +2491,7 @@ run resume:
   .: object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2523,6 +2556,7 @@ run show:
   .status: object
   .status.behind: array
   .status.behind[]: object
+  .status.behind[].lostId: string
   .status.behind[].node: string
   .status.behind[].saw: string
   .status.by: string
@@ -2902,6 +2936,7 @@ upgrade:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2933,6 +2968,7 @@ upgrade finish:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
@@ -2958,6 +2994,7 @@ upgrade prepare:
   .: <plan> | object
   .behind: array
   .behind[]: object
+  .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
   .dropped: array
