@@ -6,8 +6,8 @@ import { restartOn } from '../dcos/units.ts'
 import type { Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
-import { acceptFlags } from '../plan/accept-flags.ts'
 import { rollingsOf } from '../plan/estimate.ts'
+import { formatAccepted } from '../plan/format-accepted.ts'
 import type { NodeName } from '../plan/types.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 
@@ -70,7 +70,7 @@ export function finishedWithNodesBehind({ run, plan, status }: RunState): Dcosct
           lostId === undefined ? [] : `bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,
         )
         .slice(0, maxNamed),
-      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${acceptFlags(plan.accepted)}`,
+      `upgrade ${them}; all others are skipped:  dcosctl upgrade --script-url ${shownUrl}${formatAccepted(plan.accepted)}`,
     ],
   })
 }

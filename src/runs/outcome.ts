@@ -6,7 +6,7 @@ import { compareNames } from '../cluster/ranks.ts'
 import type { RunOutcome, Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
-import { acceptFlags } from '../plan/accept-flags.ts'
+import { formatAccepted } from '../plan/format-accepted.ts'
 import { ranges } from '../plan/ranges.ts'
 import type { PartId, Plan } from '../plan/types.ts'
 import { sayDataInPlace } from '../restore/swap/outcome.ts'
@@ -135,7 +135,7 @@ function wayFlags({ runbook, stages, accepted }: Plan): string {
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'step' && 'way' in part.action ? [part.action.way] : []))
     .flatMap(way => (way === 'files' ? [] : ` --way ${way}`))
-  return ways.join('') + acceptFlags(accepted)
+  return ways.join('') + formatAccepted(accepted)
 }
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'

@@ -2,5 +2,5 @@
 import type { Acceptance } from './types.ts'
 
 /** With a leading space; empty if there is no risk. */
-export const acceptFlags = (accepted: readonly Acceptance[]): string =>
+export const formatAccepted = (accepted: readonly Acceptance[]): string =>
   accepted.length === 0 ? '' : `${accepted.map(({ what }) => ` --accept ${what}`).join('')} --reason '…'`
