@@ -61,9 +61,11 @@ ${runExits}`
     const { whoami } = await import('../../src/cli/whoami.ts')
     const { refuseWhileLocked } = await import('../../src/lock/session.ts')
     const { releasingLeftovers } = await import('../../src/runs/own-leftovers.ts')
+    const { requireRecipients } = await import('../../src/config/age-recipient.ts')
 
     const saved = args.planfile && (await readSavedPlan(args.planfile, 'upgrade', givenFlags(flags, metadata)))
     return withWorld(flags, async world => {
+      requireRecipients(world.file)
       if (!flags.plan) await releasingLeftovers(world, () => refuseWhileLocked(world))
       const options = { ...flags, scriptUrl: flags['script-url'] }
       if (flags.rehearse) {

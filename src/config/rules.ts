@@ -62,10 +62,11 @@ const storeSaysHowItIsEncrypted: Rule = ({ store, encryption }) =>
     ? [{ path: ['store'], says: 'needs `encryption:` beside it: a list of age recipients, or the word none' }]
     : []
 
+/** Only commands that encrypt refuse them (`requireRecipients`): a restore must not wait for that. */
 const recipientsAreValid: Rule = ({ encryption }) =>
   (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
     const says = whyNoRecipient(recipient)
-    return says === undefined ? [] : [{ path: ['encryption', index], says }]
+    return says === undefined ? [] : [{ path: ['encryption', index], says, isWarning: true }]
   })
 
 const storesOf = ({ store, copies = {} }: ClusterFile) => [

@@ -7,6 +7,7 @@ import { refused } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { FactsOfMasters } from '../cluster/facts.ts'
 import { counted } from '../cluster/list-some.ts'
+import { requireRecipients } from '../config/age-recipient.ts'
 import { patienceOf } from '../config/time-limits.ts'
 import { serviceKey, serviceTop } from '../dcos/service-name.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
@@ -101,6 +102,7 @@ async function toCleanUp(world: World, framework: Framework, seen: FrameworksSee
 type Backup = NonNullable<FrameworkToCleanUp['znodes']>['backup']
 
 export async function backupOf(world: World, facts: FactsOfMasters): Promise<Backup> {
+  requireRecipients(world.file)
   const store = await world.store()
   return {
     store: store.where,

@@ -1,5 +1,7 @@
 // Answers `backup schedule`: shows a schedule, or installs it.
+
 import type { Report } from '../cli/base-command.ts'
+import { requireRecipients } from '../config/age-recipient.ts'
 import { clusterFilePlaces, loadClusterFile } from '../config/load.ts'
 import { nextRuns } from '../formats/cron-expression.ts'
 import type { ConfigFlag } from '../world/open-store.ts'
@@ -29,6 +31,7 @@ export async function setUpSchedule(
   const environment = process.env
   const { file, path, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, environment, process.cwd()))
   warnings.forEach(show)
+  requireRecipients(file)
   const account = await accountOf(flags.user, environment)
   const made = makeSchedule(flags, account, { file, configPath: path, root, environment })
   const next = nextRuns(made.schedule.expression, 3, new Date()).map(moment => moment.toISOString())

@@ -50,12 +50,12 @@ test.each([
   expect(message).not.toContain(content)
 })
 
-test('a recipient with any character wrong or missing is refused with the cluster file', () => {
+test('a recipient with any character wrong or missing is named with the cluster file', () => {
   for (let at = 'age1'.length; at < recipient.length; at++)
     for (const typed of ['', recipient[at] === 'q' ? 'p' : 'q']) {
       const wrong = recipient.slice(0, at) + typed + recipient.slice(at + 1)
-      expect(parseClusterFile(`${clusterFile}encryption: [${recipient}, ${wrong}]`)).toEqual({
-        findings: [{ line: 7, path: 'encryption[1]', says: expect.stringContaining('typo') }],
+      expect(parseClusterFile(`${clusterFile}encryption: [${recipient}, ${wrong}]`)).toMatchObject({
+        warnings: [{ line: 7, path: 'encryption[1]', says: expect.stringContaining('typo') }],
       })
     }
 })

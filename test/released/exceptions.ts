@@ -51,9 +51,9 @@ export const exceptions: readonly Exception[] = [
   },
   {
     releases: ['1bc8f62', 'f30737d7', 'b3218cff'],
-    what: 'cluster files with an invalid recipient',
+    what: 'commands that take a backup, with an invalid recipient',
     word: 'mistyped age recipient',
-    reason: 'They were accepted, and every backup failed with them, often at night.',
+    reason: 'They planned and began a backup that could only fail. Other commands only warn.',
   },
   {
     releases: ['1bc8f62', 'f30737d7', 'b3218cff'],

@@ -6,6 +6,7 @@ import { prepareSignature } from '../../backup/signature-notes.ts'
 import type { WayFlags } from '../../backup/ways.ts'
 import { because, DcosctlError, remedyOf } from '../../base/errors.ts'
 import type { Report } from '../../cli/base-command.ts'
+import { requireRecipients } from '../../config/age-recipient.ts'
 import { clusterFilePlaces, loadClusterFile } from '../../config/load.ts'
 import type { ClusterFile } from '../../config/schema.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
@@ -63,6 +64,7 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
   // A schedule is tried with its own flags: wrong ones are refused now, not at night.
   whenBusy(flags)
   startsAfter(flags, file.cluster.id)
+  requireRecipients(file)
   if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
   return withWorldOf(file, async world => {
     const plan = await planBackup(world, flags)
@@ -81,6 +83,7 @@ async function backUpAndNotify(
   const busy = whenBusy(flags)
   await pause(startsAfter(flags, file.cluster.id) * 1000)
   const watched = await withNotifications(watching, async begin => {
+    requireRecipients(file)
     if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
     return withWorldOf(file, async world => {
       if (!flags.unattended) await requireCredentials(world)
