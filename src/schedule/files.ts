@@ -98,3 +98,14 @@ Persistent=true
 [Install]
 WantedBy=timers.target
 `
+
+/** The variables in a crontab or service that `scheduleFiles` wrote. */
+export function environmentIn(text: string): Readonly<Record<string, string>> {
+  const unquoted = (value: string) => value.replace(/^"(.*)"$/, '$1')
+  const settings = text.includes('\n[Service]\n')
+    ? [...text.matchAll(/^Environment=(.*)$/gm)].map(([, setting = '']) =>
+        unquoted(setting).replaceAll(/\\(.)/g, '$1').replaceAll('%%', '%'),
+      )
+    : [...text.matchAll(/^(\w+=)(.*)$/gm)].map(([, name, value = '']) => name + unquoted(value))
+  return Object.fromEntries(settings.map(setting => setting.split(/=(.*)/s, 2)))
+}

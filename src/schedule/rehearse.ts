@@ -12,7 +12,7 @@ const within = 300_000
 /** @throws DcosctlError REFUSED with the output of the command */
 export async function rehearse({ line, environment }: Schedule, account: Account): Promise<void> {
   const shell = `${shellLine(wordsOf(line))} --plan`
-  const { exit, said } = await run(shell, environment, account)
+  const { exit, said } = await runAs(account, shell, environment, within)
   if (exit === 0) return
   const told = said.trimEnd() || 'It printed nothing.'
   throw new DcosctlError('REFUSED', {
@@ -22,10 +22,23 @@ export async function rehearse({ line, environment }: Schedule, account: Account
   })
 }
 
-async function run(shell: string, environment: Schedule['environment'], account: Account) {
+interface Tried {
+  readonly exit: number
+  /** Its stderr. */
+  readonly said: string
+  readonly hasTimedOut: boolean
+}
+
+/** As cron does. Only root can run it as somebody else. */
+export function runAs(
+  account: Account,
+  shell: string,
+  environment: Schedule['environment'],
+  timeoutMs: number,
+): Promise<Tried> {
   const asUser = account.uid === userInfo().uid ? [] : changeTo(account)
   const [file = '', ...args] = [...asUser, '/bin/sh', '-c', `cd "$HOME" && ${shell}`]
-  const { promise, resolve, reject } = Promise.withResolvers<{ exit: number; said: string }>()
+  const { promise, resolve, reject } = Promise.withResolvers<Tried>()
   // In a new session there is no terminal, so nothing can ask for input.
   const child = spawn(file, args, {
     cwd: '/',
@@ -34,15 +47,17 @@ async function run(shell: string, environment: Schedule['environment'], account:
     env: { ...environment, SHELL: '/bin/sh', LOGNAME: account.name, USER: account.name },
   })
   let said = ''
+  let hasTimedOut = false
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     said += text
   })
   const timer = setTimeout(() => {
-    said += `Killed after ${within / 1000} s.\n`
+    hasTimedOut = true
+    said += `Killed after ${timeoutMs / 1000} s.\n`
     if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
-  }, within)
+  }, timeoutMs)
   child.on('error', reject)
-  child.on('close', code => resolve({ exit: code ?? exitCodes.BUG.exit, said }))
+  child.on('close', code => resolve({ exit: code ?? exitCodes.BUG.exit, said, hasTimedOut }))
   return promise.finally(() => clearTimeout(timer))
 }
 

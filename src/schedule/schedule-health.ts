@@ -38,7 +38,7 @@ export function lastProblem({ started, ended }: LastBackup, stands: PreviousStat
 }
 
 export interface Scheduled {
-  readonly facts: Pick<ScheduleFacts, 'cron' | 'jitter'>
+  readonly facts: Pick<ScheduleFacts, 'cron' | 'jitter' | 'system'>
   /** When its file was last written. Earlier nights are ignored. */
   readonly since: Date
 }
@@ -67,6 +67,17 @@ export function newestProblem(
   if (!before || Date.parse(good.finished) >= before.getTime()) return undefined
   const age = ageOf(good.finished, now)
   return { what: `the newest good backup, ${good.backup}, is ${age} old, and two were due since`, next: seeWhy }
+}
+
+/** Every backup leaves a record as it starts, also one that fails or is skipped. */
+export function missedStart({ ended }: LastBackup, scheduled: Scheduled, now: Date): ScheduleProblem | undefined {
+  const [due] = nightsDue(scheduled, now)
+  if (!due || !ended || Date.parse(ended.at) >= due.getTime()) return undefined
+  const log = scheduled.facts.system === 'cron' ? '-t CRON -t CROND -t crond' : "-u 'dcosctl-backup-*'"
+  return {
+    what: `the backup that was due ${due.toISOString()} did not start`,
+    next: `if this host was on, see why:  sudo journalctl ${log}`,
+  }
 }
 
 /** The latest two, newest first. */

@@ -1,4 +1,5 @@
 // Reports a cluster's schedule: whether it works, the next run, and the last.
+
 import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
@@ -16,8 +17,9 @@ import type { ScheduleFacts } from './managed-file.ts'
 import { type Newest, newestGood, whyNone } from './nightly/newest-good.ts'
 import { type PreviousState, previousState } from './nightly/previous-backup.ts'
 import { type LastBackup, lastBackupPath, readLastBackup } from './nightly/record.ts'
-import { lastProblem, newestProblem, type ScheduleProblem } from './schedule-health.ts'
+import { lastProblem, missedStart, newestProblem, type ScheduleProblem } from './schedule-health.ts'
 import { stagger } from './stagger.ts'
+import { findStartFailure } from './start-failure.ts'
 import { isActive } from './systemctl.ts'
 
 export interface ScheduleReport {
@@ -46,11 +48,11 @@ export async function reportOf(file: ClusterFile, installed: readonly Installed[
   const { name, id } = file.cluster
   const scheduled = installed.find(each => factsOf(each))
   const facts = scheduled && factsOf(scheduled)
-  const environment = facts ? { XDG_STATE_HOME: join(facts.home, '.local', 'state') } : process.env
+  const environment = facts ? stateOf(facts) : process.env
   const [seen, newest, ofFiles, since] = await Promise.all([
     seeLast(lastBackupPath(environment, name), id, now),
     newestGood(file, { ...process.env, ...environment }),
-    Promise.all(installed.map(problemsOf)),
+    Promise.all(installed.map(each => scheduleProblems(each, now))),
     scheduled && writtenAt(scheduled),
   ])
   const begun = seen && 'record' in seen ? seen : undefined
@@ -107,7 +109,7 @@ const nothingScheduled = (cluster: string): ScheduleProblem => ({
   next: "schedule it:  sudo dcosctl backup schedule --cron '0 2 * * *'",
 })
 
-/** Files that are missing or edited, or a daemon that is not running. */
+/** Files that are missing or edited, a daemon that is not running, or a backup that does not start. */
 export async function problemsOf(installed: Installed): Promise<readonly ScheduleProblem[]> {
   const facts = factsOf(installed)
   const again = `install it again:  sudo dcosctl backup schedule --cron ${quoteIfNeeded(facts?.cron ?? '0 2 * * *')}`
@@ -117,8 +119,8 @@ export async function problemsOf(installed: Installed): Promise<readonly Schedul
     return seen.is === 'foreign' ? [{ what: `${path} was not written by dcosctl`, next: again }] : []
   })
   if (!facts) return problems
-  for (const path of [facts.launcher, facts.config])
-    if (!existsSync(path)) problems.push({ what: `${path} no longer exists`, next: again })
+  const gone = [facts.launcher, facts.config].filter(path => !existsSync(path))
+  for (const path of gone) problems.push({ what: `${path} no longer exists`, next: again })
   if (installed.system === 'cron' && !(await cronDaemonRuns()))
     problems.push({
       what: 'no cron daemon is running on this host',
@@ -127,8 +129,21 @@ export async function problemsOf(installed: Installed): Promise<readonly Schedul
   const timer = `${unitName(facts.cluster)}.timer`
   if (installed.system === 'systemd' && !(await isActive(timer)))
     problems.push({ what: `${timer} is not active`, next: `start it:  sudo systemctl enable --now ${timer}` })
-  return problems
+  const notStarted = gone.length > 0 ? undefined : await findStartFailure(installed, facts)
+  return notStarted ? [...problems, notStarted] : problems
 }
+
+/** If nothing explains it, a start that is missing is a problem by itself. */
+async function scheduleProblems(installed: Installed, now: Date): Promise<readonly ScheduleProblem[]> {
+  const [problems, facts] = [await problemsOf(installed), factsOf(installed)]
+  // With TZ, this process does not know the time zone of the host, which the schedule follows.
+  if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
+  const last = await readLastBackup(lastBackupPath(stateOf(facts), facts.cluster), facts.id).catch(() => undefined)
+  const missed = last && missedStart(last, { facts, since: await writtenAt(installed) }, now)
+  return missed ? [missed] : []
+}
+
+const stateOf = ({ home }: ScheduleFacts) => ({ XDG_STATE_HOME: join(home, '.local', 'state') })
 
 export function scheduleText(
   { cluster, installed, last, lastIs, newest, problems }: ScheduleReport,

@@ -22,3 +22,30 @@ export const isActive = (unit: string): Promise<boolean> =>
     () => true,
     () => false,
   )
+
+interface LastRun {
+  /** `success`, `exit-code`, `signal`, `timeout`, `resources`, … */
+  readonly result: string
+  readonly status: number
+  /** Its last lines; empty if this user may not read the journal. */
+  output(): Promise<string>
+}
+
+/** Undefined if systemd does not tell. */
+export async function readLastRun(unit: string): Promise<LastRun | undefined> {
+  const shown = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
+  const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(shown)?.[1]
+  const result = value('Result')
+  if (result === undefined) return undefined
+  // Not by unit: the journal does not know the unit of a process that ends at once (systemd/systemd#2913).
+  const output = () => outputOf('journalctl --quiet --boot --output=cat --lines=20', `_PID=${value('ExecMainPID')}`)
+  return { result, status: Number(value('ExecMainStatus')), output }
+}
+
+function outputOf(command: string, last: string): Promise<string> {
+  const [program = '', ...args] = command.split(' ')
+  return promisify(execFile)(program, [...args, last], { timeout: 10_000 }).then(
+    ({ stdout }) => stdout,
+    () => '',
+  )
+}

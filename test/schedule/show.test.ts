@@ -1,4 +1,5 @@
 // Whether a backup: what is scheduled, how the last one ended, and how old the newest good one is.
+
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -6,6 +7,7 @@ import { clusterFileSchema } from '../../src/config/schema.ts'
 import { marked, seeFile } from '../../src/schedule/managed-file.ts'
 import { processMark } from '../../src/schedule/nightly/previous-backup.ts'
 import { type LastBackup, lastBackupPath, writeLastBackup } from '../../src/schedule/nightly/record.ts'
+import { missedStart } from '../../src/schedule/schedule-health.ts'
 import { reportOf, scheduleFailure, scheduleText } from '../../src/schedule/show.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { scratch } from '../scratch.ts'
@@ -166,4 +168,16 @@ test('a last one that failed is not well, one that was skipped is', async () => 
   expect(await problems(at(24, 12))).toEqual(['the last backup failed (FAILED, exit 4)'])
   await last({ ended: { ...ended, exit: 5, code: 'SKIPPED' } })
   expect(await problems(at(24, 12))).toEqual([])
+})
+
+test('a start that was due and left no record is a problem after one night', () => {
+  const scheduled = { facts: { cron: '0 2 * * *', jitter: 600, system: 'cron' }, since: at(20, 12) } as const
+  const last = { ...taken, ended: { at: at(23, 2, 9).toISOString(), exit: 0, code: 'DONE', what: 'taken' } }
+
+  expect(missedStart(last, scheduled, at(24, 2, 14))).toBeUndefined()
+  expect(missedStart({ ...last, ended: null }, scheduled, at(24, 2, 16))).toBeUndefined()
+  expect(missedStart(last, { ...scheduled, since: at(24, 2, 1) }, at(24, 12))).toBeUndefined()
+  expect(missedStart(last, scheduled, at(24, 2, 16))?.what).toBe(
+    `the backup that was due ${at(24, 2).toISOString()} did not start`,
+  )
 })

@@ -43,8 +43,12 @@ const backupFailed: CauseRow = {
 const twoDays = 2 * 24 * 3600 * 1000
 
 /** An upgrade may cause one night to be skipped; two are a problem. */
-const secondLastDue = ({ here: { cron }, now }: ClusterEvidence): number =>
-  (cron === undefined ? undefined : previousRuns({ text: cron }, 2, now).at(-1)?.getTime()) ?? now.getTime() - twoDays
+function secondLastDue({ here, nightly, now }: ClusterEvidence): number {
+  const installed = knownNow(nightly)
+  const cron = installed?.problems.length === 0 ? installed.cron : here.cron
+  const due = cron === undefined ? undefined : previousRuns({ text: cron }, 2, now).at(-1)
+  return due?.getTime() ?? now.getTime() - twoDays
+}
 
 const backupMissing: CauseRow = {
   id: 'backup-missing',

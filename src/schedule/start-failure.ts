@@ -1,0 +1,67 @@
+// Finds out why a scheduled backup does not start. Such a backup records nothing and notifies nobody.
+import { userInfo } from 'node:os'
+import { exitCodes, inShort } from '../base/errors.ts'
+import { accountOf } from './account.ts'
+import { environmentIn, unitName } from './files.ts'
+import type { Installed } from './installed.ts'
+import { shellLine } from './line.ts'
+import type { ScheduleFacts } from './managed-file.ts'
+import { runAs } from './rehearse.ts'
+import type { ScheduleProblem } from './schedule-health.ts'
+import { readLastRun } from './systemctl.ts'
+
+export async function findStartFailure(
+  installed: Installed,
+  facts: ScheduleFacts,
+): Promise<ScheduleProblem | undefined> {
+  const [ofTrial, ofUnit] = await Promise.all([
+    tryStart(installed, facts),
+    installed.system === 'systemd' ? findUnitFailure(facts) : undefined,
+  ])
+  return ofTrial ?? ofUnit
+}
+
+const trialTimeoutMs = 20_000
+
+/** Starts the installed dcosctl as the schedule does. It reads its cluster file, and asks neither cluster nor store. */
+async function tryStart({ files }: Installed, facts: ScheduleFacts): Promise<ScheduleProblem | undefined> {
+  const [{ seen } = { seen: undefined }] = files
+  const environment = seen?.is === 'as-written' ? environmentIn(seen.text) : {}
+  const { uid, username } = userInfo()
+  if (environment.PATH === undefined || (uid !== 0 && username !== facts.user)) return undefined
+  const account = await accountOf(facts.user, {}).catch(() => undefined)
+  const again = `install it again:  sudo dcosctl backup schedule --cron ${shellLine([facts.cron])}`
+  if (!account) return { what: `its user ${facts.user} no longer exists`, next: `${again} --user NAME` }
+  const words = ['backup', 'schedule', '--plan', '--cron', facts.cron, '--user', facts.user, '--config', facts.config]
+  const shell = shellLine([facts.launcher, ...words])
+  const tried = await runAs(account, shell, environment, trialTimeoutMs).catch(() => undefined)
+  // Without setpriv, or on a busy host, the trial proves nothing.
+  if (!tried || tried.exit === 0 || tried.hasTimedOut || tried.said.startsWith('setpriv:')) return undefined
+  return {
+    what: `the scheduled backup can't start: ${firstError(tried.said) ?? `exit ${tried.exit}`}`,
+    next: `fix that, or ${again}`,
+  }
+}
+
+/** dcosctl has recorded these endings itself. */
+const recordedExits: readonly number[] = Object.values(exitCodes).flatMap(({ exit }) => (exit > 2 ? exit : []))
+
+async function findUnitFailure({ cluster }: ScheduleFacts): Promise<ScheduleProblem | undefined> {
+  const unit = `${unitName(cluster)}.service`
+  const last = await readLastRun(unit)
+  if (!last || last.result === 'success' || (last.result === 'exit-code' && recordedExits.includes(last.status)))
+    return undefined
+  const how = last.result === 'exit-code' ? `exit ${last.status}` : last.result
+  const said = firstError(await last.output())
+  return {
+    what: `the last start of ${unit} failed (${how})${said === undefined ? '' : `: ${said}`}`,
+    next: `see why (sudo journalctl -u ${unit}), fix it, then:  sudo systemctl start ${unit}`,
+  }
+}
+
+/** Without dcosctl's warnings before it, and its advice after it. */
+function firstError(output: string): string | undefined {
+  const error = output.slice(Math.max(0, output.search(/^Error: /m))).replace(/^Error: /, '')
+  const [text = ''] = error.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)
+  return inShort(text.trim().replaceAll(/\s+/g, ' ').replace(/\.$/, '')) || undefined
+}
