@@ -2,6 +2,7 @@
 
 import { Command, Flags } from '@oclif/core'
 import { type Code, type DcosctlError, exitCodes } from '../base/errors.ts'
+import { exitDespitePendingCalls } from '../base/pending-calls.ts'
 import { showDebugLog } from '../output/debug-log.ts'
 import { toStderr, toStdout } from '../output/terminal.ts'
 import { hasColours } from './colours.ts'
@@ -47,6 +48,10 @@ export abstract class BaseCommand extends Command {
     // Node's own words for a warning go to the terminal as they are.
     process.removeAllListeners('warning')
     process.on('warning', ({ name, message }) => toStderr(`${name}: ${message}\n`))
+  }
+
+  protected override async finally(): Promise<void> {
+    exitDespitePendingCalls()
   }
 
   override logJson(json: unknown): void {

@@ -1,7 +1,9 @@
 // Whether backups would survive the loss of the cluster, and a slip of the hand.
+
 import { statfs } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import type { Verdict } from '../plan/types.ts'
+import { guardFor } from '../store/directory-silence.ts'
 import type { World } from '../world/world.ts'
 
 /** Of file systems that are on another machine (linux/magic.h): NFS, SMB, CIFS, Ceph, AFS; FUSE as a rule. */
@@ -12,8 +14,11 @@ export async function backupPlace(world: World): Promise<Pick<Verdict, 'saw' | '
   const store = await world.store()
   const { store: place, nodes } = world.file
   if (place && 's3' in place) {
-    if (place.s3.objectLock) return { saw: `${store.where} refuses to delete them (Object Lock)` }
     const stays = await store.staysAfterRemoval()
+    if (stays?.isSuspended)
+      return { saw: `versioning of ${store.where} is suspended`, remedy: 'switch on versioning for the bucket' }
+    if (stays && place.s3.objectLock)
+      return { saw: `${store.where} keeps locked versions of what is deleted (Object Lock)` }
     if (stays?.isCertain) return { saw: `${store.where} keeps versions of what is deleted` }
     if (stays) return { saw: stays.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
@@ -22,7 +27,7 @@ export async function backupPlace(world: World): Promise<Pick<Verdict, 'saw' | '
   const known = [...[...world.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
   const isNode = known.some(address => own.includes(address))
   if (!isNode) return { saw: `${store.where} is on no node of the cluster` }
-  const { type } = await statfs(place?.directory ?? store.where)
+  const { type } = await guardFor(store.where)(() => statfs(store.where))
   if (remote.includes(type)) return { saw: `${store.where} is on a share` }
   return { saw: `${store.where} is on a node of the cluster`, remedy: 'keep backups in a bucket or on a share' }
 }

@@ -9,12 +9,17 @@ import { syncFolder, syncOpenFolder } from '../files/whole-file.ts'
 import { collected, measured, once } from './bytes.ts'
 import { directoryError } from './directory-errors.ts'
 import { withDebugLog } from './directory-log.ts'
+import { type Guard, guardFor } from './directory-silence.ts'
 import { walk } from './directory-walk.ts'
 import { type Mounts, missingMount, mountsOfThisHost } from './mounts.ts'
 import { type ByteRange, checkKey, type Store, type Stored, StoreError, unfinishedMark } from './store.ts'
 
 /** `root` has to exist: a share that is not mounted must not look like an empty store. */
-export function directoryStore(root: string, mounts: () => Promise<Mounts> = mountsOfThisHost): Store {
+export function directoryStore(
+  root: string,
+  mounts: () => Promise<Mounts> = mountsOfThisHost,
+  guard: Guard = guardFor(resolve(root)),
+): Store {
   const where = resolve(root)
   const mustExist = async () => {
     if (!(await stat(where)).isDirectory()) throw new StoreError('no-such-place', where, 'is not a directory')
@@ -29,7 +34,7 @@ export function directoryStore(root: string, mounts: () => Promise<Mounts> = mou
   }
   const told = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
     try {
-      return await work()
+      return await guard(work)
     } catch (error) {
       throw directoryError(where, what, error)
     }
@@ -53,10 +58,10 @@ export function directoryStore(root: string, mounts: () => Promise<Mounts> = mou
         })
         return stored
       } catch (error) {
-        await rm(unfinished.path, { force: true })
+        await told(`can't write ${key}`, () => rm(unfinished.path, { force: true }))
         throw error
       } finally {
-        await unfinished.file.close()
+        await told(`can't finish ${key}`, () => unfinished.file.close())
       }
     },
     async get(key, range) {
@@ -83,8 +88,10 @@ export function directoryStore(root: string, mounts: () => Promise<Mounts> = mou
         await write(unfinished.file, once(bytes), work => told(`can't create ${key}`, work))
         return await told(`can't create ${key}`, () => claimName(unfinished.path, path))
       } finally {
-        await unfinished.file.close()
-        await rm(unfinished.path, { force: true })
+        await told(`can't create ${key}`, async () => {
+          await unfinished.file.close()
+          await rm(unfinished.path, { force: true })
+        })
       }
     },
     keptUntil: async () => undefined,
@@ -144,6 +151,9 @@ async function makeFolders(root: string, folder: string): Promise<void> {
   }
 }
 
+/** One sync of gigabytes to a slow share would look like a mount that hangs. */
+const maxUnsyncedBytes = 32 * 1024 * 1024
+
 /** `told` explains errors of our own I/O only; those of the caller's stream stay as they are. */
 async function write(
   file: FileHandle,
@@ -151,7 +161,14 @@ async function write(
   told: (work: () => Promise<void>) => Promise<void>,
 ): Promise<Stored> {
   const { stream, soFar } = measured(body)
-  for await (const chunk of stream) await told(() => file.writeFile(chunk)) // from where the file stands, all of it
+  let unsyncedBytes = 0
+  for await (const chunk of stream) {
+    await told(() => file.writeFile(chunk)) // from where the file stands, all of it
+    unsyncedBytes += chunk.byteLength
+    if (unsyncedBytes < maxUnsyncedBytes) continue
+    await told(() => file.datasync())
+    unsyncedBytes = 0
+  }
   await told(() => file.sync())
   return soFar()
 }
@@ -184,7 +201,7 @@ async function* read(
       yield chunk.subarray(0, bytesRead)
     }
   } finally {
-    await file.close()
+    await told(`can't read ${key}`, () => file.close())
   }
 }
 

@@ -1,9 +1,12 @@
 // Explains errors of S3 servers and of the network.
+import { Failed } from '../base/errors.ts'
 import { NoWayOut } from '../http/outbound.ts'
 import { StoreError } from './store.ts'
 
 export interface S3Place {
   readonly where: string
+  /** Its key in the cluster file, such as `copies.offsite`. Default: `store`. */
+  readonly configKey?: string | undefined
   readonly bucket: string
   readonly endpoint: string | undefined
   readonly storageClass?: string | undefined
@@ -12,10 +15,21 @@ export interface S3Place {
   readonly accessKeyId: string | undefined
 }
 
+export class NotS3Error extends Failed {
+  override name = 'NotS3Error'
+}
+
+const setting = ({ configKey = 'store' }: S3Place, name: string): string => `${configKey}.s3.${name}`
+
 /** @param what what failed, e.g. `can't write a/b` */
 export function s3Error(place: S3Place, what: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
   const { name, status, message } = facts(error)
+  // The SDK fails to parse most web pages.
+  if (error instanceof NotS3Error || (status === 200 && name === 'Error')) {
+    const remedy = `correct ${setting(place, 'endpoint')}: it may lead to a console, or to a proxy's login page`
+    return new StoreError('no-such-place', place.where, `${what}: the server answers, but not as S3 does`, { remedy })
+  }
   const { trouble, why, remedy } = explainWay(place, error) ?? explainClass(place, name) ?? explain(place, name, status)
   const said = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
   return new StoreError(trouble, place.where, `${what}: ${said}`, {
@@ -105,11 +119,8 @@ function explainWay({ bucket, endpoint }: S3Place, error: unknown): Explained | 
   return { trouble: 'unreachable', why: `the server's certificate is not for ${host}`, remedy }
 }
 
-function explain(
-  { bucket, endpoint, profile, accessKeyId }: S3Place,
-  name: string,
-  status: number | undefined,
-): Explained {
+function explain(place: S3Place, name: string, status: number | undefined): Explained {
+  const { bucket, profile, accessKeyId } = place
   const key = accessKeyId === undefined ? 'without an access key' : `with access key ${accessKeyId}`
   const ofProfile = profile && `correct the profile ${profile} in ~/.aws`
   const { AWS_ACCESS_KEY_ID: inVariable, AWS_PROFILE: named = 'default' } = process.env
@@ -120,7 +131,7 @@ function explain(
       ? `correct ${variables}`
       : `correct the profile ${named} in ~/.aws/credentials, or set ${variables}`)
   if (name === 'NoSuchBucket') {
-    const remedy = `create the bucket or correct store.s3.bucket: ${bucket}`
+    const remedy = `create the bucket or correct ${setting(place, 'bucket')}: ${bucket}`
     return { trouble: 'no-such-place', why: `there is no bucket ${bucket}`, remedy }
   }
   if (name === 'NoSuchKey' || name === 'NotFound' || status === 404) return { trouble: 'not-found', why: 'not there' }
@@ -144,7 +155,7 @@ function explain(
     return {
       trouble: 'no-such-place',
       why: `bucket ${bucket} lives in another region`,
-      remedy: 'correct store.s3.region',
+      remedy: `correct ${setting(place, 'region')}`,
     }
   }
   if (status === 401 || status === 403) {
@@ -162,11 +173,12 @@ function explain(
   }
   if (status === 411 || status === 501)
     return { trouble: 'unsupported', why: 'this server lacks a feature that dcosctl needs' }
-  return status === undefined ? explainNetwork(endpoint, name) : { trouble: 'other' }
+  return status === undefined ? explainNetwork(place, name) : { trouble: 'other' }
 }
 
 /** For errors that came without an answer of the server. */
-function explainNetwork(endpoint: string | undefined, name: string): Explained {
+function explainNetwork(place: S3Place, name: string): Explained {
+  const { endpoint } = place
   const [at, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']
   const unreachable = (why: string, remedy: string): Explained => ({ trouble: 'unreachable', why, remedy })
   const { hostname } = new URL(url)
@@ -180,7 +192,10 @@ function explainNetwork(endpoint: string | undefined, name: string): Explained {
   if (name === 'CERT_NOT_YET_VALID')
     return unreachable(`the certificate of ${at} is not valid yet, or this host's clock is wrong`, setClock)
   if (name === 'ERR_TLS_CERT_ALTNAME_INVALID')
-    return unreachable(`the certificate of ${at} is for another name`, 'correct store.s3.endpoint in the cluster file')
+    return unreachable(
+      `the certificate of ${at} is for another name`,
+      `correct ${setting(place, 'endpoint')} in the cluster file`,
+    )
   if (untrusted.has(name))
     return unreachable(
       `this host does not trust the certificate of ${at}`,

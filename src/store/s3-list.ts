@@ -1,7 +1,7 @@
 // Lists the objects and the unfinished uploads of a bucket, page by page.
-import type { _Object, MultipartUpload, S3Client } from '@aws-sdk/client-s3'
+import type { _Object, ListObjectsOutput, MultipartUpload, S3Client } from '@aws-sdk/client-s3'
 import { Failed, ifThere } from '../base/errors.ts'
-import { isDenied, isNotImplemented } from './s3-errors.ts'
+import { isDenied, isNotImplemented, NotS3Error } from './s3-errors.ts'
 import type { Sdk } from './s3-options.ts'
 
 interface Below {
@@ -17,6 +17,7 @@ export async function* objectsBelow(sdk: Sdk, client: S3Client, below: Below): A
     const request = client.send(new sdk.ListObjectsV2Command({ ...below, ContinuationToken }))
     const page = await ifThere(request, isNotImplemented)
     if (!page) break
+    requireListing(page)
     yield* page.Contents ?? []
     if (!page.IsTruncated) return
     Marker = page.Contents?.at(-1)?.Key ?? Marker
@@ -25,11 +26,9 @@ export async function* objectsBelow(sdk: Sdk, client: S3Client, below: Below): A
   } while (ContinuationToken)
 
   for (;;) {
-    const {
-      Contents = [],
-      IsTruncated,
-      NextMarker,
-    } = await client.send(new sdk.ListObjectsCommand({ ...below, Marker }))
+    const page = await client.send(new sdk.ListObjectsCommand({ ...below, Marker }))
+    requireListing(page)
+    const { Contents = [], IsTruncated, NextMarker } = page
     const next = NextMarker || Contents.at(-1)?.Key
     if (IsTruncated && (next === undefined || next === Marker)) throw stuck()
     yield* Contents
@@ -38,15 +37,28 @@ export async function* objectsBelow(sdk: Sdk, client: S3Client, below: Below): A
   }
 }
 
+/** The SDK reads an empty answer, or a web page, as a listing without any field. */
+function requireListing({ Name, IsTruncated, Contents }: ListObjectsOutput): void {
+  if (Name === undefined && IsTruncated === undefined && Contents === undefined) throw new NotS3Error()
+}
+
 const stuck = (): Error => new Failed('the list is incomplete, and the server does not continue it')
 
 /** Nothing if the server does not tell us: a key that may only read is enough to list and restore backups. */
 export async function* uploadsBelow(sdk: Sdk, client: S3Client, below: Below): AsyncGenerator<MultipartUpload> {
+  const seen = new Set<string>()
   for (let markers = {}; ; ) {
     const request = client.send(new sdk.ListMultipartUploadsCommand({ ...below, ...markers }))
     const page = await ifThere(request, error => isDenied(error) || isNotImplemented(error))
     yield* page?.Uploads ?? []
-    if (!page?.IsTruncated || page.NextKeyMarker === undefined) return
-    markers = { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
+    if (!page?.IsTruncated) return
+    const last = page.Uploads?.at(-1)
+    const next = page.NextKeyMarker
+      ? { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
+      : { KeyMarker: last?.Key, UploadIdMarker: last?.UploadId }
+    // A server that does not continue the list must not keep anybody from the backups.
+    if (!next.KeyMarker || seen.has(JSON.stringify(next))) return
+    seen.add(JSON.stringify(next))
+    markers = next
   }
 }

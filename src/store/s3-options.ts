@@ -12,6 +12,8 @@ import { sendUnlessSilent } from './s3-silence.ts'
 export type Sdk = typeof sdk
 
 export interface S3Options {
+  /** For advice: its key in the cluster file. */
+  readonly configKey?: string | undefined
   readonly bucket: string
   /** A folder in the bucket, without slashes at its ends, or ''. */
   readonly prefix: string

@@ -1,5 +1,7 @@
 // Gives up on an S3 server that has gone silent, for all requests of this process at once.
+
 import { Failed, hasCode } from '../base/errors.ts'
+import { trackCall } from '../base/pending-calls.ts'
 import type { S3Patience } from './s3-retry.ts'
 
 type Limits = Pick<S3Patience, 'idleWithin' | 'maxSilenceMs'>
@@ -53,7 +55,7 @@ export async function sendUnlessSilent<T>(
   silence.pending.add(request)
   if (isGivenUp()) request.shorten()
   try {
-    const answer = await send(cut.signal)
+    const answer = await trackCall('network', () => send(cut.signal))
     silence.first = undefined
     silence.givenUpAt = undefined
     return answer

@@ -35,6 +35,7 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
     )
     return {
       where,
+      configKey: options.configKey,
       bucket: Bucket,
       endpoint: options.endpoint,
       profile: options.profile,
@@ -137,6 +138,11 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
       try {
         const { Status } = await client.send(new sdk.GetBucketVersioningCommand({ Bucket }))
         if (Status === undefined) return undefined
+        // New objects get the null version, which a delete destroys (S3 User Guide, "versioning-suspended buckets").
+        if (Status !== 'Enabled') {
+          const says = `versioning of bucket ${Bucket} is suspended: what is deleted is gone, but versions from before cost money until a lifecycle rule removes them`
+          return { isCertain: false, isSuspended: true, says }
+        }
         const says = `bucket ${Bucket} keeps old versions: deleted backups cost money until a lifecycle rule of the bucket removes those versions`
         return { isCertain: true, says }
       } catch (error) {

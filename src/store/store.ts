@@ -26,6 +26,14 @@ export const isArchiveClass = (name: string | undefined): boolean => name === 'G
 /** `held`: until a legal hold is lifted. `unknown`: we may not ask. Undefined: not protected, or not there. */
 export type KeptUntil = Date | 'held' | 'unknown' | undefined
 
+interface OldVersions {
+  /** Whatever is deleted from now on stays as an old version. */
+  readonly isCertain: boolean
+  /** Only what was written before the suspension does. */
+  readonly isSuspended?: true
+  readonly says: string
+}
+
 /** Left by a killed put. `list` and `get` don't see it, but it takes up space. */
 interface Unfinished {
   readonly key: string
@@ -57,7 +65,7 @@ export interface Store {
   /** Until when the store protects the object (Object Lock). */
   keptUntil(key: string): Promise<KeptUntil>
   /** What remains of removed objects, such as old versions; undefined if nothing. */
-  staysAfterRemoval(): Promise<{ readonly isCertain: boolean; readonly says: string } | undefined>
+  staysAfterRemoval(): Promise<OldVersions | undefined>
   /** What killed puts left under `prefix`, if the store tells. Active ones look the same: use `since` to decide. */
   unfinished(prefix: string): AsyncIterable<Unfinished>
   /**

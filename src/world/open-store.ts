@@ -27,8 +27,8 @@ export async function loadConfig(flags: ConfigFlag): Promise<ClusterFile> {
 export const signingFor = (file: Pick<ClusterFile, 'signers'>, environment: NodeJS.ProcessEnv): Signing =>
   openSigning(join(stateFolder(environment), 'signing-key'), `${userInfo().username}@${hostname()}`, file.signers)
 
-/** @throws DcosctlError USAGE if the cluster file has no store */
-export async function openStore({ store }: Pick<ClusterFile, 'store'>): Promise<Store> {
+/** @param configKey where the cluster file names it. @throws DcosctlError USAGE if the cluster file has no store */
+export async function openStore({ store }: Pick<ClusterFile, 'store'>, configKey = 'store'): Promise<Store> {
   if (!store) {
     throw wrongUsage('The cluster file names no store.', ...howToNameStore)
   }
@@ -39,7 +39,7 @@ export async function openStore({ store }: Pick<ClusterFile, 'store'>): Promise<
   const { s3Store } = await import('../store/s3.ts')
   const { serverSide, ...options } = store.s3
   const opening = s3Store(
-    { ...options, ...(serverSide ? { serverSide: serverSideOf(serverSide) } : {}) },
+    { ...options, configKey, ...(serverSide ? { serverSide: serverSideOf(serverSide) } : {}) },
     () => new Date(),
   )
   return sayingWaits(await waitingFor('the bucket', options.bucket, opening))

@@ -13,7 +13,8 @@ export const storeNames = (world: World): readonly string[] => [mainStore, ...co
 /** The same cluster, with its backups in that store. @throws DcosctlError USAGE */
 export function inStore(world: World, name: string = mainStore): World {
   if (name === mainStore) return world
-  if (copyNames(world).includes(name)) return { ...world, store: () => openStore({ store: world.file.copies?.[name] }) }
+  if (copyNames(world).includes(name))
+    return { ...world, store: () => openStore({ store: world.file.copies?.[name] }, `copies.${name}`) }
   throw wrongUsage(`The cluster file has no store called ${name}.`, `use one of: ${storeNames(world).join(', ')}`)
 }
 

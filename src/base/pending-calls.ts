@@ -1,0 +1,27 @@
+// Ends the process although a store has not answered a call that nobody waits for any more.
+
+const pending = { file: 0, network: 0 }
+
+export async function trackCall<T>(kind: keyof typeof pending, call: () => Promise<T>): Promise<T> {
+  pending[kind] += 1
+  try {
+    return await call()
+  } finally {
+    pending[kind] -= 1
+  }
+}
+
+/** For the end of a command. Does nothing if the process ends by itself. */
+export function exitDespitePendingCalls(): void {
+  setInterval(() => {
+    const isPrinted = process.stdout.writableLength + process.stderr.writableLength === 0
+    if (isPrinted && pending.file + pending.network > 0) exitNow()
+  }, 500).unref()
+}
+
+/** Node's own exit joins its threads, and so waits for a mount that hangs. execve(2) kills them. */
+function exitNow(): never {
+  if (pending.file > 0)
+    process.once('exit', () => process.execve?.('/bin/sh', ['sh', '-c', `exit ${Number(process.exitCode ?? 0)}`], {}))
+  process.exit()
+}
