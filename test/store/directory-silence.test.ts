@@ -44,7 +44,7 @@ test('the process ends with its exit code, although a thread hangs in the kernel
   const folder = scratch()
   const [pipe, script] = [join(folder, 'pipe'), join(folder, 'hang.ts')]
   const source = resolve(import.meta.dirname, '../../src')
-  execFileSync('mkfifo', [pipe])
+  execFileSync('sh', ['-c', 'mkfifo "$0"', pipe])
   writeFileSync(
     script,
     `import { readFile } from 'node:fs/promises'
