@@ -1,11 +1,11 @@
 // Upgrades or reconfigures a cluster in place: masters first, leaders last, then agents with a canary.
 import type { Facts } from '../src/cluster/facts.ts'
 import { byRank, compareNames } from '../src/cluster/ranks.ts'
-import type { Role, UpgradeScript } from '../src/plan/actions.ts'
+import type { Action, Role, UpgradeScript } from '../src/plan/actions.ts'
 import type { Baseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { Acceptance } from '../src/plan/types.ts'
-import { gate, stage, stages, step } from '../src/plan/words.ts'
+import type { Acceptance, PartId, Step } from '../src/plan/types.ts'
+import { gate, optional, stage, stages, step } from '../src/plan/words.ts'
 import { type BackupOptions, backUp, type Contents } from './backup.ts'
 import { type BundlePlace, serveToNewNodes } from './bundle.ts'
 import { asBefore, hostsReady } from './gates.ts'
@@ -23,6 +23,8 @@ import { notesOfConfiguration, notesOfUpgrade, titleOfUpgrade } from './upgrade-
 export interface UpgradeOptions {
   readonly script: UpgradeScript
   readonly backup: BackupOptions & Contents & { readonly way: 'files' }
+  /** The names of the other stores. */
+  readonly copies?: readonly string[]
   readonly agents: AgentLimits
   readonly patience: Waits
   readonly accepted: readonly Acceptance[]
@@ -69,7 +71,10 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
         ),
       ]),
 
-      stage('backup', 'Take a backup', backUp({ ...options.backup, purpose: 'before-upgrade' }, patience.cluster)),
+      stage('backup', 'Take a backup', [
+        ...backUp({ ...options.backup, purpose: 'before-upgrade' }, patience.cluster),
+        ...copyTo(options.copies),
+      ]),
 
       stage('masters', `${verb} the masters one at a time, the Mesos leader last`, [
         mastersInTurn(masters, masters, 'all-known', work('master'), patience),
@@ -80,6 +85,9 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
           patience.cluster,
         ),
       ]),
+
+      // Files of ZooKeeper and Mesos fit only the version that wrote them, and the agents can take days.
+      stage('backup-2', 'Back up the upgraded masters', isUpgrade ? backUpAgain(options) : []),
 
       stage('agents', `${verb} the agents, starting with a canary`, [
         agentsInTurn(agents, facts.marathon.apps, work('agent'), options.agents, patience),
@@ -98,3 +106,11 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
     ),
   }
 }
+
+const backUpAgain = ({ backup: { store, encryption }, copies }: UpgradeOptions): readonly Step<Action>[] => [
+  optional(step('take', `Back up to ${store}`, { do: 'take-second-backup', store, encryption })),
+  ...copyTo(copies, { takenBy: 'backup-2/take' }),
+]
+
+const copyTo = (to: readonly string[] = [], which: { readonly takenBy?: PartId } = {}): readonly Step<Action>[] =>
+  to.length === 0 ? [] : [optional(step('copy', `Copy it to ${to.join(', ')}`, { do: 'copy-backup', to, ...which }))]

@@ -91,7 +91,7 @@ export function startDriving(from: RunState, ports: Ports): Drive {
   }
 }
 
-export function contextOf({ state, ports, tell }: Drive, part: PartId, signal: AbortSignal): StepContext {
+export function contextOf({ state, ports, tell, record }: Drive, part: PartId, signal: AbortSignal): StepContext {
   const { attempt = 1, repairs = false } = state.steps.get(part) ?? {}
   return {
     run: state.run,
@@ -100,6 +100,8 @@ export function contextOf({ state, ports, tell }: Drive, part: PartId, signal: A
     repairs,
     token: ports.hold.token,
     finished: () => finishedActions(state),
+    recordName: name => record({ event: 'step-named', part, name }),
+    nameOf: step => state.names.get(step),
     signal,
     say: text => tell({ event: 'said', part, text }),
   }

@@ -111,7 +111,7 @@ async function findUnderWay(drive: Drive): Promise<void> {
   visitPlan(drive.state.plan, {
     step: step => {
       const { is } = inPlan(drive.state.steps, step.id)
-      if (is === 'started' || is === 'in-doubt') begunSteps.push(step)
+      if (!step.optional && (is === 'started' || is === 'in-doubt')) begunSteps.push(step)
     },
   })
   await Promise.all(

@@ -54,6 +54,8 @@ export const runEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-resumed'), by: driver }),
   /** On disk before the step changes anything. */
   z.object({ event: z.literal('step-started'), part }),
+  /** The name of what the step creates, if the plan could not know it. On disk before that exists. */
+  z.object({ event: z.literal('step-named'), part, name: text }),
   z.object({ event: z.literal('step-finished'), part, found: stepPresence, evidence: text }),
   z.object({ event: z.literal('step-failed'), part, error: text }),
   /**

@@ -32,6 +32,10 @@ export interface StepContext {
   readonly token: number
   /** The actions of this run that are finished, in the order of the plan. */
   finished?(): readonly ActionData[]
+  /** Journals the name of what the step is about to create, so that it is found again after a crash. */
+  recordName?(name: string): Promise<void>
+  /** The last name that this or another step has recorded. */
+  nameOf?(part: PartId): string | undefined
   /**
    * Aborted when the lock is lost or the operator detaches, never for the close of a during.
    * Stop following the node step and throw; it finishes by itself.

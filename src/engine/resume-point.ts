@@ -24,8 +24,17 @@ function isFinished(part: Exclude<Part, Gate>, { state }: ResumeState): boolean 
   }
 }
 
+/** Whether it is an optional step that the run has left behind, finished or failed. */
+export const isSettled = (part: Part, { steps }: RunState): boolean =>
+  part.kind === 'step' && part.optional === true && ['finished', 'failed'].includes(inPlan(steps, part.id).is)
+
+/** Such a step has changed nothing, so the gates before it still guard what follows it. */
+const withoutSettled = <P extends Part>(parts: readonly P[], { state }: ResumeState): readonly P[] =>
+  parts.filter(part => !isSettled(part, state))
+
 /** Includes the gates that must be asked again. */
-export function partsLeft<P extends Part>(parts: readonly P[], standing: ResumeState): readonly P[] {
+export function partsLeft<P extends Part>(all: readonly P[], standing: ResumeState): readonly P[] {
+  const parts = withoutSettled(all, standing)
   const unfinished = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, standing))
   const next = unfinished === -1 ? parts.length : unfinished
   const goesOn = parts[next]
@@ -34,7 +43,8 @@ export function partsLeft<P extends Part>(parts: readonly P[], standing: ResumeS
 }
 
 /** The first stage with something left to do, or with gates after the last finished step. */
-export function firstStage({ stages }: Plan, standing: ResumeState): number {
+export function firstStage(plan: Plan, standing: ResumeState): number {
+  const stages = plan.stages.map(stage => ({ ...stage, parts: withoutSettled(stage.parts, standing) }))
   const unfinished = stages.findIndex(({ parts }) =>
     parts.some(part => part.kind !== 'gate' && !isFinished(part, standing)),
   )

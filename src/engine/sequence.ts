@@ -5,6 +5,7 @@ import { contextOf, type Drive } from './driver.ts'
 import type { Stop } from './events.ts'
 import { askGates } from './gate.ts'
 import { runUntilStop } from './keep-going.ts'
+import { runOptionalStep } from './optional-step.ts'
 import type { StepContext } from './ports.ts'
 import { partsLeft } from './resume-point.ts'
 import { inPlan } from './state.ts'
@@ -34,7 +35,7 @@ export function withGatesTogether<P extends Part>(parts: readonly P[]): readonly
 export function runPart(drive: Drive, part: LanePart | Gates): Promise<Stop | undefined> {
   switch (part.kind) {
     case 'step':
-      return runStep(drive, part)
+      return part.optional ? runOptionalStep(drive, part) : runStep(drive, part)
     case 'gate':
       return askGates(drive, [part])
     case 'gates':

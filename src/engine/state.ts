@@ -62,6 +62,8 @@ export interface RunState {
   /** In order. */
   readonly drivers: readonly Driver[]
   readonly steps: ReadonlyMap<PartId, StepState>
+  /** The last name that a step has recorded. */
+  readonly names: ReadonlyMap<PartId, string>
   readonly gates: ReadonlyMap<PartId, GateState>
   readonly durings: ReadonlyMap<PartId, DuringState>
   readonly rollings: ReadonlyMap<PartId, RollingState>
@@ -112,6 +114,7 @@ export function initialState({ run, plan, by }: Started): RunState {
     status: { is: 'running' },
     drivers: [by],
     steps,
+    names: new Map(),
     gates,
     durings,
     rollings,
@@ -124,6 +127,7 @@ export function initialState({ run, plan, by }: Started): RunState {
 export function followRun(from: RunState): FollowedRun {
   const { run, plan } = from
   const steps = new Map(from.steps)
+  const names = new Map(from.names)
   const gates = new Map(from.gates)
   const durings = new Map(from.durings)
   const rollings = new Map<PartId, MutableRolling>()
@@ -205,6 +209,9 @@ export function followRun(from: RunState): FollowedRun {
         break
       case 'step-started':
         stepBegan(event.part)
+        break
+      case 'step-named':
+        names.set(event.part, event.name)
         break
       case 'step-finished':
         stepEnded(event.part, event.found, event.evidence)
@@ -295,6 +302,7 @@ export function followRun(from: RunState): FollowedRun {
       },
       drivers,
       steps,
+      names,
       gates,
       durings,
       rollings,

@@ -1,4 +1,5 @@
 // Decides how a part of a run is marked on the screen.
+import { isSettled } from '../engine/resume-point.ts'
 import { inPlan, type RunState } from '../engine/state.ts'
 import type { Part, PartId, Stage } from '../plan/types.ts'
 import type { Watch } from './watch.ts'
@@ -51,20 +52,22 @@ function markOf(part: Part, watch: Watch): Mark {
   }
 }
 
+const isOver = (part: Part, watch: Watch): boolean => isSettled(part, watch.state) || markOf(part, watch) === 'done'
+
 /**
  * Parts run one after the other. If it is their turn, the first one that is not done is marked as
  * running.
  */
 export function marksOf(parts: readonly Part[], watch: Watch, turn: boolean): readonly Mark[] {
   const marks = parts.map(part => markOf(part, watch))
-  const current = turn && isRunning(watch.state) ? marks.findIndex(mark => mark !== 'done') : -1
+  const current = turn && isRunning(watch.state) ? parts.findIndex(part => !isOver(part, watch)) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 
 export function stageMarks(stages: readonly Stage[], watch: Watch): readonly Mark[] {
   const running = isRunning(watch.state)
   const marks = stages.map(({ parts }) => together(marksOf(parts, watch, false), running ? 'under-way' : 'stands'))
-  const current = running ? marks.findIndex(mark => mark !== 'done') : -1
+  const current = running ? stages.findIndex(({ parts }) => !parts.every(part => isOver(part, watch))) : -1
   return marks.map((mark, index) => (index === current ? 'under-way' : mark))
 }
 

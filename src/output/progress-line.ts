@@ -2,7 +2,7 @@
 import { divertDebugLines } from './debug-log.ts'
 import { oneLine } from './one-line.ts'
 import { canRedraw } from './terminal.ts'
-import { hideWaiting } from './waiting.ts'
+import { hideWaiting, isTerminalInUse } from './waiting.ts'
 
 export interface ProgressLine {
   show(text: string): void
@@ -10,7 +10,8 @@ export interface ProgressLine {
 }
 
 export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
-  if (!canRedraw(stream)) return { show: () => undefined, close: () => undefined }
+  // In a step of a run, the line would be drawn into the run's screen.
+  if (!canRedraw(stream) || isTerminalInUse()) return { show: () => undefined, close: () => undefined }
   const clear = '\r\u001b[K'
   let showWaiting: (() => void) | undefined
   let endDiversion: (() => void) | undefined

@@ -30,6 +30,8 @@ export function sentence(event: TimedEvent, titles: ReadonlyMap<PartId, Named>):
       return run(`resumed by ${event.by.user} on ${event.by.host}`)
     case 'step-started':
       return at(event.part, title => `> ${title}`)
+    case 'step-named':
+      return at(event.part, () => `    its name is ${event.name}`)
     case 'step-finished':
       return at(event.part, title => `+ ${titleWithDetails(title, bare(event.part, event.evidence))}`)
     case 'step-failed':

@@ -41,6 +41,8 @@ export function hideWaiting(): () => void {
   }
 }
 
+export const isTerminalInUse = (): boolean => hiders > 0
+
 /** Short waits that follow each other are one long wait. */
 function draw(): void {
   const [oldest] = waits

@@ -13,6 +13,7 @@ import {
   objectName,
   runName,
   storedAt,
+  storeName,
   version,
   webUrl,
   znodePath,
@@ -168,12 +169,14 @@ const backAfter = z.int().min(2)
 /** KiB that must be free. */
 const room = count
 
+const encryption = z.union([z.literal('none'), lines])
+
 export const action = z.discriminatedUnion('do', [
   /** The backup is named like the run. */
   z.strictObject({
     do: z.literal('take-backup'),
     store: line,
-    encryption: z.union([z.literal('none'), lines]),
+    encryption,
     // Missing in older plans.
     way: way.default('files'),
     objects: z.array(backupObject),
@@ -182,6 +185,10 @@ export const action = z.discriminatedUnion('do', [
     /** An object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
     mayLack: z.literal(true).exactOptional(),
   }),
+  /** Its name and its sources are chosen when it is taken. */
+  z.strictObject({ do: z.literal('take-second-backup'), store: line, encryption }),
+  /** To these stores of the cluster file. `takenBy`: the step that has named the backup, unless it is named like the run. */
+  z.strictObject({ do: z.literal('copy-backup'), to: z.array(storeName), takenBy: objectName.exactOptional() }),
   /**
    * Stops the service, copies its files on the node's disk and starts it again. A timer on the node
    * starts it in any case.

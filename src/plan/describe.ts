@@ -22,6 +22,7 @@ export function describeAction(action: Action): readonly string[] {
     case 'scale-app':
     case 'return-to-version':
     case 'remove-job':
+    case 'copy-backup':
     case 'copy-stopped':
     case 'start-again':
     case 'cancel-deployment':
@@ -46,12 +47,12 @@ export function describeAction(action: Action): readonly string[] {
     }
     case 'take-backup':
       return [
-        action.encryption === 'none'
-          ? 'not encrypted'
-          : `encrypted for ${action.encryption.length} age ${action.encryption.length === 1 ? 'recipient' : 'recipients'}`,
+        describeEncryption(action),
         ...action.objects.map(({ name, from, orElse = [] }) => `${name} from ${[from, ...orElse].join(', or ')}`),
         ...action.absent.map(({ what, why }) => `not included: ${what}: ${why}`),
       ]
+    case 'take-second-backup':
+      return [describeEncryption(action), 'what `dcosctl backup` takes; its sources are chosen then']
     case 'protect-served-files':
       return [`chmod go-w in ${action.genconf}/serve, without following links`]
     case 'keep-config':
@@ -110,3 +111,8 @@ const describeSource = ({ store, backup, object, sha256 }: BackupSource): readon
   `${object} of ${backup} in ${store}`,
   `sha256 ${sha256}`,
 ]
+
+const describeEncryption = ({ encryption }: ActionOf<'take-backup' | 'take-second-backup'>): string =>
+  encryption === 'none'
+    ? 'not encrypted'
+    : `encrypted for ${encryption.length} age ${encryption.length === 1 ? 'recipient' : 'recipients'}`

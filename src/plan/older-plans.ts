@@ -18,6 +18,8 @@ const additions: readonly (readonly PartName[])[] = [
   ['put-group', 'remove-group'],
   // 0.5.0
   ['protect-served-files'],
+  ['take-second-backup'],
+  ['copy-backup'],
 ]
 
 /** Returns the new plan without the additions that the saved one has nothing of: nobody approved them. */

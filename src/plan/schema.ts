@@ -28,7 +28,12 @@ export function planSchema<A extends ActionData, C extends CheckData>(
   check: z.ZodType<C>,
 ): z.ZodType<Plan<A, C>> {
   const named = { id: line, title: line }
-  const step = z.strictObject({ kind: z.literal('step'), ...named, action } satisfies Fields<Step<A>>)
+  const step = z.strictObject({
+    kind: z.literal('step'),
+    ...named,
+    action,
+    optional: z.literal(true).exactOptional(),
+  } satisfies Fields<Step<A>>)
   const gate = z.strictObject({
     kind: z.literal('gate'),
     ...named,

@@ -64,7 +64,11 @@ function lanePartLines(part: LanePart<Action, Check>, indent: string): readonly 
       return wrap(`${indent}? ${part.title}${sayPatience(part)}`, textColumns, `${indent}  `)
     case 'step':
       return [
-        ...wrap(`${indent}> ${part.title}`, textColumns, `${indent}  `),
+        ...wrap(
+          `${indent}> ${part.title}${part.optional ? ' (a failure is only a warning)' : ''}`,
+          textColumns,
+          `${indent}  `,
+        ),
         ...describeAction(part.action).flatMap(line => wrap(`${indent}    ${line}`, textColumns, `${indent}      `)),
       ]
     case 'during':

@@ -33,6 +33,8 @@ export interface Step<A extends ActionData = ActionData> {
   readonly id: PartId
   readonly title: string
   readonly action: A
+  /** Its failure is a warning, and the run goes on. Only for a step that changes nothing in the cluster. */
+  readonly optional?: true
 }
 
 /** Waits until the check is healthy, or pauses the run. */

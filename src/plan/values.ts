@@ -9,6 +9,8 @@ export const nodeName = matching(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'a node n
 export const plainName = (text: string): string => text.replaceAll(/[^\p{L}\p{N}_.@+\\-]/gu, '_').slice(0, 256)
 /** Folders and units on nodes are named after it. */
 export const runName = matching(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'the name of a run')
+/** A key of `copies` in the cluster file. */
+export const storeName = matching(/^[\w.-]+$/, 'the name of a store')
 export const digest = matching(/^[0-9a-f]{64}$/, 'a SHA-256 digest')
 /** The digest of an object, and the transaction up to which it was replayed. */
 export const dataImage = matching(/^([0-9a-f]{64}(@0x[0-9a-f]{1,16})?|empty)$/, 'the digest of an image')

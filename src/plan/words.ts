@@ -14,6 +14,8 @@ export const step = (id: string, title: string, action: Action): Unnamed<Step<Ac
   action,
 })
 
+export const optional = (work: Step<Action>): Unnamed<Step<Action>> => ({ ...work, optional: true })
+
 export const gate = (id: string, title: string, check: Check, patience: TimeLimit): Unnamed<Gate<Check>> => ({
   kind: 'gate',
   id,

@@ -33,6 +33,7 @@ import { swapData } from '../restore/swap/swap-data.ts'
 import { layEmptyZookeeper } from '../restore/zookeeper/lay-empty-zookeeper.ts'
 import { layZookeeperImage } from '../restore/zookeeper/lay-zookeeper-image.ts'
 import { giveZookeeperUnit } from '../restore/zookeeper/members-ready.ts'
+import { copyBackupOfRun, takeSecondBackup } from '../upgrade/backups.ts'
 import { generateBundle, keepConfig, protectServedFiles, serveBundle } from '../upgrade/bundle/steps.ts'
 import { rehearseNode } from '../upgrade/rehearsal/rehearse-node.ts'
 import { upgradeNode } from '../upgrade/upgrade-node.ts'
@@ -41,6 +42,8 @@ import type { World } from '../world/world.ts'
 
 export const performers: Performers<Action, World> = {
   'take-backup': takeBackup,
+  'take-second-backup': takeSecondBackup,
+  'copy-backup': copyBackupOfRun,
   'copy-stopped': copyStopped,
   'start-again': startAgain,
   'protect-served-files': protectServedFiles,

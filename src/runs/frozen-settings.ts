@@ -4,6 +4,7 @@ import { sayDuration } from '../config/duration.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { patienceOf, seconds } from '../config/time-limits.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
+import { isSettled } from '../engine/resume-point.ts'
 import type { RunState } from '../engine/state.ts'
 import { type DcosPlan, parsePlan } from '../plan/dcos-plan.ts'
 import { rollingsOf } from '../plan/estimate.ts'
@@ -71,11 +72,13 @@ function ofPatience(plan: DcosPlan, file: ClusterFile): readonly Setting[] {
   return [...settings.values()]
 }
 
-function ofBackup(plan: DcosPlan, { steps }: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
+function ofBackup(plan: DcosPlan, state: RunState, { encryption = 'none' }: ClusterFile): readonly Setting[] {
   return plan.stages
     .flatMap(({ parts }) => parts)
     .flatMap((part): readonly Setting[] => {
-      if (part.kind !== 'step' || part.action.do !== 'take-backup' || steps.get(part.id)?.is === 'finished') return []
+      if (part.kind !== 'step' || !('encryption' in part.action)) return []
+      if (state.steps.get(part.id)?.is === 'finished' || isSettled(part, state)) return []
       return [['encryption', [part.action.encryption].flat().join(', '), [encryption].flat().join(', ')]]
     })
+    .slice(0, 1)
 }

@@ -10,6 +10,7 @@ import { rollingsOf } from '../plan/estimate.ts'
 import { formatAccepted } from '../plan/format-accepted.ts'
 import type { NodeName } from '../plan/types.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
+import { explainWarnings } from './upgrade-backups.ts'
 
 const maxNamed = 2
 
@@ -52,7 +53,8 @@ export function adviceOnMissingAgents(
 }
 
 /** Nodes that joined during a run are never touched by it: its plan did not show them. */
-export function finishedWithNodesBehind({ run, plan, status }: RunState): DcosctlError | undefined {
+export function finishedWithNodesBehind(state: RunState): DcosctlError | undefined {
+  const { run, plan, status } = state
   const behind = status.is === 'finished' ? (status.behind ?? []) : []
   if (behind.length === 0) return undefined
   const groups = [...Map.groupBy(behind, ({ saw }) => saw)].map(
@@ -61,10 +63,12 @@ export function finishedWithNodesBehind({ run, plan, status }: RunState): Dcosct
   const url = plan.madeFrom?.command === 'upgrade' ? plan.madeFrom.scriptUrl : undefined
   const shownUrl = url !== undefined && url === withoutCredentials(url) ? quoteIfNeeded(url) : 'URL'
   const [agents, them] = behind.length === 1 ? ['an agent has', 'it'] : [`${behind.length} agents have`, 'them']
+  const warned = explainWarnings(state)
   return new DcosctlError('CHECK_FAILED', {
     what: `Run ${run} has finished, but ${agents} joined meanwhile. ${listSome(groups, '; ')}.`,
-    state: `The nodes of the plan are done. The run did not touch ${them}.`,
+    state: [`The nodes of the plan are done. The run did not touch ${them}.`, ...warned.text],
     next: [
+      ...warned.next,
       ...behind
         .flatMap(({ node, lostId }) =>
           lostId === undefined ? [] : `bring ${node} back; or if it is gone for good:  ${forgetCommand(lostId)}`,

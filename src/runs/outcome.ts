@@ -13,6 +13,7 @@ import { sayDataInPlace } from '../restore/swap/outcome.ts'
 import type { ExplainedRun } from './aftermath.ts'
 import { adviceOnMissingAgents, finishedWithNodesBehind } from './missing-agents.ts'
 import { unfinishedWork } from './unfinished-work.ts'
+import { explainWarnings } from './upgrade-backups.ts'
 
 const codes: { readonly [W in Stop['why']]: Code } = {
   gate: 'PAUSED_GATE',
@@ -55,7 +56,12 @@ export function stoppedAfterBackup(run: string, { why, reason }: Stop): DcosctlE
 const paused = (run: string, stop: Stop, state: RunState, frozen: readonly string[]): DcosctlError =>
   new DcosctlError(codes[stop.why], {
     what: `Run ${run} is paused: ${stop.reason}.`.replace(/\.\.$/, '.'),
-    state: [...stateOfNodes(state).split('\n'), ...unfinishedWork(state).map(work => work.state), ...frozen],
+    state: [
+      ...stateOfNodes(state).split('\n'),
+      ...unfinishedWork(state).map(work => work.state),
+      ...explainWarnings(state).text,
+      ...frozen,
+    ],
     next: nextWhenPaused(stop, state, frozen.length > 0),
   })
 

@@ -20,6 +20,7 @@ import type { RunResult } from './drive.ts'
 import type { KnownRun } from './find-run.ts'
 import { isBackupTaken, nextWhenPaused, runError } from './outcome.ts'
 import { unfinishedWork } from './unfinished-work.ts'
+import { explainWarnings, findSecondBackup, type RunWarning, takeNewBackup } from './upgrade-backups.ts'
 
 interface RunRow {
   readonly run: string
@@ -59,6 +60,7 @@ export function runTable(runs: readonly RunRow[], colours: boolean): string {
 function afterwards(run: string, state: RunState): readonly string[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = isBackupTaken(state) ? run : 'latest'
+  const isUpgrade = state.plan.runbook === 'upgrade'
   return [
     ...(state.dropped.size > 0
       ? [
@@ -66,12 +68,8 @@ function afterwards(run: string, state: RunState): readonly string[] {
         ]
       : []),
     ...(deleted.length > 0 ? [`restore ${listSome(deleted)}:  dcosctl restore ${backup} --only marathon`] : []),
-    ...(state.plan.runbook === 'upgrade'
-      ? [
-          "take a new backup; older ones can't restore everything:  dcosctl backup",
-          'see which packages to upgrade:  dcosctl frameworks upgrade',
-        ]
-      : []),
+    ...(isUpgrade && findSecondBackup(state) === undefined ? [takeNewBackup] : []),
+    ...(isUpgrade ? ['see which packages to upgrade:  dcosctl frameworks upgrade'] : []),
   ]
 }
 
@@ -85,6 +83,10 @@ export interface RunEnding {
   readonly dropped?: readonly NodeName[]
   /** Steps that still run after the run was abandoned, and nodes that can't say. */
   readonly running?: RunningSteps
+  /** The backup that an upgrade took once all masters ran the new version. */
+  readonly secondBackup?: string
+  /** Steps that have failed without stopping the run. */
+  readonly warnings?: readonly RunWarning[]
 }
 
 /** The answer for a run that has ended, and an error if it has not finished. */
@@ -104,6 +106,8 @@ export function reportRun(result: ExplainedRun): Report<RunEnding> {
   const unfinished = outcome.run === 'abandoned' ? unfinishedWork(state) : []
   const steps = explainRunningSteps(running ?? { steps: [], unknown: [] })
   const dropped = [...state.dropped.keys()]
+  const secondBackup = findSecondBackup(state)
+  const warned = explainWarnings(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
     ...troubleNotes(state.plan),
@@ -113,10 +117,13 @@ export function reportRun(result: ExplainedRun): Report<RunEnding> {
       ? [`Left the run, because Mesos has marked ${dropped.length === 1 ? 'it' : 'them'} gone: ${listSome(dropped)}.`]
       : []),
     ...steps.state,
+    ...(secondBackup === undefined ? [] : [`Backup ${secondBackup} has the upgraded masters.`]),
+    ...warned.text,
   ]
   const next =
     outcome.run === 'finished' ? afterwards(run, state) : [...steps.next, ...unfinished.map(work => work.next)]
-  const advice = next.length > 0 ? ['Try this:', ...points(next)] : []
+  const allNext = [...new Set([...warned.next, ...next])]
+  const advice = allNext.length > 0 ? ['Try this:', ...points(allNext)] : []
   const text = ending ? '' : [...prose.flatMap(line => wrap(line, textColumns)), ...advice].join('\n')
   const stop = 'stop' in outcome ? { stop: outcome.stop } : {}
   return {
@@ -128,6 +135,8 @@ export function reportRun(result: ExplainedRun): Report<RunEnding> {
       ...behind,
       ...(dropped.length > 0 && { dropped }),
       ...(running && { running }),
+      ...(secondBackup !== undefined && { secondBackup }),
+      ...(warned.warnings.length > 0 && { warnings: warned.warnings }),
     },
     ending,
   }

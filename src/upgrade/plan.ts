@@ -22,6 +22,7 @@ import { withEstimates } from '../survey/estimates.ts'
 import { firstThatAnswers } from '../survey/first-that-answers.ts'
 import { discoverAgents, leadingMesos, readAgents } from '../survey/mesos-leader.ts'
 import { surveyWithAgents } from '../survey/survey.ts'
+import { copyNames } from '../world/stores.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { bundleToServe } from './bundle/plan-finish.ts'
 import { accepting, checkPath, type RiskFlags } from './risks.ts'
@@ -50,6 +51,7 @@ export async function planUpgrade(world: World, flags: UpgradeFlags, by: string)
       objects: backupObjects(facts, 'files'),
       absent: facts.holds.absent,
     },
+    copies: copyNames(world),
     agents: { ...file.upgrade.agents, soak: seconds(file.upgrade.agents.soak) },
     patience: patienceOf(file),
     accepted,

@@ -109,6 +109,15 @@ describe('an upgrade from 2.1.1 to 2.2.1', unless(why), () => {
     expect(await changingCallsOfExhibitor(lab)).toBe('')
   })
 
+  test('it leaves a backup of each version, and the second one restores the upgraded cluster', async () => {
+    const [second] = all(await operator.journalOf(), 'step-named')
+    const restore = (backup = '') => operator.dcosctl(['restore', backup, '--only', 'zookeeper', '--plan'])
+
+    expect(ended.stdout).toContain(`Backup ${second?.name} has the upgraded masters.`)
+    expect(await restore(second?.name)).toMatchObject({ exit: 0 })
+    expect(await restore(operator.runs()[0])).toMatchObject({ exit: 10 })
+  })
+
   test('the cluster is free again', async () => {
     const again = await operator.dcosctl(['run', 'resume'])
 

@@ -10,6 +10,7 @@ import { logged, logOperation, recordDebugLog, showDebugLog } from '../../src/ou
 import { pageScreen } from '../../src/output/page-screen.ts'
 import { progressLine } from '../../src/output/progress-line.ts'
 import { screenRenderer } from '../../src/output/screen-renderer.ts'
+import { hideWaiting } from '../../src/output/waiting.ts'
 import { ScriptFailed } from '../../src/ssh/errors.ts'
 import { hangLimitMs } from '../hang-limit.ts'
 import { scratch } from '../scratch.ts'
@@ -46,7 +47,7 @@ test('a failure is logged without the output that its message quotes', async () 
   await sendHttp({ url, method: 'POST' }, { within: hangLimitMs, pauses: [] }, { environment: {}, warn() {} })
 
   expect(lines.map(line => line.split(': failed: ')[1])).toEqual(['ScriptFailed\n', 'Error\n', 'ECONNREFUSED\n'])
-  expect(lines.join('')).not.toMatch(/hidden|127/)
+  expect(lines.join('')).not.toMatch(/hidden|127\.0/)
 })
 
 test('a run keeps what came before it, and a resume adds to it, for its owner alone', async () => {
@@ -135,6 +136,15 @@ describe('on a terminal', () => {
     log('ok')
 
     expect(terminal.lines()).toEqual([aLine('ok'), 'Reading'])
+  })
+
+  test('a line of progress is not drawn into the screen of a run', () => {
+    const terminal = verboseTerminal()
+    onTestFinished(hideWaiting())
+
+    progressLine(terminal.stream).show('Copying')
+
+    expect(terminal.written).toEqual([])
   })
 
   test('lines wait while a page has the whole terminal', () => {

@@ -125,6 +125,10 @@ export function masters(it: Recording): void {
     masterEnds(it, node)
   }
   it.gate('masters/one-version', '2.2.1 on 3 masters')
+  const name = '2026-11-20T220549Z-09c1'
+  it.stepBegins('backup-2/take')
+  it.tell({ event: 'step-named', part: 'backup-2/take', name })
+  it.stepEnds('backup-2/take', `backup ${name}: 10 objects, read back and verified`)
 }
 
 const next = 'next in the list; no other agent is down'

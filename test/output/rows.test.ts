@@ -182,3 +182,12 @@ test('on resume the part at which it paused is under way again', () => {
     ).slice(0, 2),
   ).toEqual(['under-way: copy', '  under-way: note (note/first)'])
 })
+
+test('after an optional step has failed, the next stage is the one under way', () => {
+  const withWarning = plan(stage('extra', { ...note('first'), optional: true }), stage('next', note('second')))
+  const watching = watch({ event: 'run-started', run: 'r1', plan: withWarning, by, at })
+
+  watching.hear({ event: 'step-failed', part: 'note/first', error: 'no ink', at })
+
+  expect(screenContent(watching, 40, Date.parse(at)).rows.map(({ mark }) => mark)).toEqual(['stopped', 'under-way'])
+})

@@ -34,6 +34,8 @@ const actions: { readonly [D in Action['do']]: Extract<Action, { do: D }> } = {
     objects: [{ name: 'zookeeper/files.tar', what: 'zookeeper-files', from: 'm1', orElse: ['m1'] }],
     absent: [{ what: 'etcd', why: 'there is none' }],
   },
+  'take-second-backup': { do: 'take-second-backup', store: 's3://backups', encryption: ['age1qqqq'] },
+  'copy-backup': { do: 'copy-backup', to: ['offsite'], takenBy: 'backup-2/take' },
   'copy-stopped': { do: 'copy-stopped', node: 'm1', service: 'zookeeper' },
   'start-again': { do: 'start-again', node: 'm1', service: 'zookeeper' },
   'restore-subtree': { do: 'restore-subtree', ...subtree },

@@ -1,4 +1,5 @@
-// Stands in for the backup that an upgrade takes first.
+// Stands in for the backups of an upgrade. The second one fails now and then.
+import { Failed } from '../../src/base/errors.ts'
 import { performers } from '../../src/runs/actions.ts'
 import { checkers } from '../../src/runs/checks.ts'
 import { directoryStore } from '../../src/store/directory.ts'
@@ -8,6 +9,17 @@ import { sleep } from './virtual-time.ts'
 export const emptyStore: Store = { ...directoryStore('/backups'), check: async () => [], async *list() {} }
 
 export function installFakeBackup(): void {
-  Object.assign(performers, { 'take-backup': { look: async () => 'absent', perform: () => sleep(30_000, 'taken') } })
+  const look = async () => 'absent'
+  Object.assign(performers, {
+    'take-backup': { look, perform: () => sleep(30_000, 'taken') },
+    'take-second-backup': {
+      look,
+      async perform() {
+        await sleep(30_000)
+        if (Math.floor(Date.now() / 1000) % 3 === 0) throw new Failed('the store is full')
+        return 'taken'
+      },
+    },
+  })
   Object.assign(checkers, { 'backup-fresh': async () => ({ well: true, saw: 'a backup', wanted: 'a backup' }) })
 }

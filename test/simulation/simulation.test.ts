@@ -12,6 +12,8 @@ const play = (seeds: string) =>
 
 const toReach = [
   ...['joins', 'is terminated', 'is unreachable', 'boots', 'leads mesos', 'script wakes up', 'script stopped, torn'],
+  // The operator has ended a hanging step.
+  'script stopped',
   ...['kill', 'run abandon', 'run hold', 'run release', 'run resolve', 'agent forget', 'node restart', 'exit 3'],
 ]
 

@@ -4,7 +4,7 @@
     lane-finished> | <event lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event
     released> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
     run-paused> | <event run-resumed> | <event run-started> | <event said> | <event soaked> | <event step-failed> |
-    <event step-finished> | <event step-started> | <event stopping> | <event waiting>
+    <event step-finished> | <event step-named> | <event step-started> | <event stopping> | <event waiting>
 <action activate-agent>:
   .: object
   .do: '"activate-agent"'
@@ -20,6 +20,12 @@
   .do: '"cancel-deployment"'
   .how: '"roll-back" | "stop"'
   .within: number
+<action copy-backup>:
+  .: object
+  .do: '"copy-backup"'
+  .takenBy: string
+  .to: array
+  .to[]: string
 <action copy-stopped>:
   .: object
   .do: '"copy-stopped"'
@@ -390,6 +396,12 @@
     "zookeeper-files-stopped" | "zookeeper-znodes"'
   .store: string
   .way: '"api" | "files" | "stopped"'
+<action take-second-backup>:
+  .: object
+  .do: '"take-second-backup"'
+  .encryption: '"none" | array'
+  .encryption[]: string
+  .store: string
 <action unreserve>:
   .: object
   .agent: string
@@ -837,6 +849,13 @@
   .found: '"absent" | "in-place"'
   .part: string
   .run: string
+<event step-named>:
+  .: object
+  .at: string
+  .event: '"step-named"'
+  .name: string
+  .part: string
+  .run: string
 <event step-started>:
   .: object
   .at: string
@@ -1050,19 +1069,21 @@
   .title: string
 <step>:
   .: object
-  .action: <action activate-agent> | <action cancel-deployment> | <action copy-stopped> | <action deactivate-agent> |
-    <action delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action drain-agent> |
-    <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action install-node> | <action
-    keep-config> | <action lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> | <action
-    mark-agent-gone> | <action protect-served-files> | <action put-app> | <action put-group> | <action put-job> |
-    <action rehearse-node> | <action remove-app> | <action remove-backup> | <action remove-group> | <action remove-job>
-    | <action remove-leftover> | <action remove-named-backup> | <action restart-node> | <action restore-exhibitor-tls> |
-    <action restore-subtree> | <action return-to-version> | <action scale-app> | <action serve-bundle> | <action
-    sign-backup> | <action start-after-swap> | <action start-again> | <action start-beside> | <action stop-for-swap> |
-    <action swap-data> | <action take-backup> | <action unreserve> | <action upgrade-node> | object
+  .action: <action activate-agent> | <action cancel-deployment> | <action copy-backup> | <action copy-stopped> | <action
+    deactivate-agent> | <action delete-service-znodes> | <action destroy-volumes> | <action discard-uploads> | <action
+    drain-agent> | <action free-disk> | <action generate-bundle> | <action give-zookeeper-unit> | <action install-node>
+    | <action keep-config> | <action lay-empty-zookeeper> | <action lay-log-image> | <action lay-zookeeper-image> |
+    <action mark-agent-gone> | <action protect-served-files> | <action put-app> | <action put-group> | <action put-job>
+    | <action rehearse-node> | <action remove-app> | <action remove-backup> | <action remove-group> | <action
+    remove-job> | <action remove-leftover> | <action remove-named-backup> | <action restart-node> | <action
+    restore-exhibitor-tls> | <action restore-subtree> | <action return-to-version> | <action scale-app> | <action
+    serve-bundle> | <action sign-backup> | <action start-after-swap> | <action start-again> | <action start-beside> |
+    <action stop-for-swap> | <action swap-data> | <action take-backup> | <action take-second-backup> | <action
+    unreserve> | <action upgrade-node> | object
   .action.do: string
   .id: string
   .kind: '"step"'
+  .optional: boolean
   .title: string
 <stop>:
   .: object
@@ -1101,8 +1122,13 @@ agent forget:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 apps apply:
   .: <plan> | object
   .behind: array
@@ -1127,8 +1153,13 @@ apps apply:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 apps cancel:
   .: <plan> | object
   .behind: array
@@ -1153,8 +1184,13 @@ apps cancel:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 apps diff:
   .: object
   .added: array
@@ -1209,8 +1245,13 @@ apps rollback:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 backup:
   .: <plan> | object
   .behind: array
@@ -1235,8 +1276,13 @@ backup:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 backup copy:
   .: object
   .backups: array
@@ -1409,8 +1455,13 @@ backup prune:
   .copies[].running.unknown[]: object
   .copies[].running.unknown[].node: string
   .copies[].running.unknown[].reason: string
+  .copies[].secondBackup: string
   .copies[].status: '"abandoned" | "failed" | "finished" | "paused"'
   .copies[].stop: <stop>
+  .copies[].warnings: array
+  .copies[].warnings[]: object
+  .copies[].warnings[].error: string
+  .copies[].warnings[].part: string
   .decisions: array
   .decisions[]: object
   .decisions[].backup: string
@@ -1439,8 +1490,13 @@ backup prune:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 backup remove:
   .: object
   .behind: array
@@ -1465,8 +1521,13 @@ backup remove:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 backup schedule:
   .: object
   .files: array
@@ -1570,9 +1631,14 @@ backup sign:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .signed: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 backup verify:
   .: object
   .archived: array
@@ -1898,9 +1964,14 @@ disk:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .stages: array
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 error:
   .: object
   .error: object
@@ -1936,8 +2007,13 @@ frameworks cleanup:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 frameworks list:
   .: object
   .agentsAway: number
@@ -2014,8 +2090,13 @@ frameworks upgrade:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 init:
   .: object
   .agents: array
@@ -2208,8 +2289,13 @@ node activate:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 node drain:
   .: <plan> | object
   .behind: array
@@ -2234,8 +2320,13 @@ node drain:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 node exec:
   .: object
   .failed: number
@@ -2308,8 +2399,13 @@ node reinstall:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 node restart:
   .: <plan> | object
   .behind: array
@@ -2334,8 +2430,13 @@ node restart:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 node trust:
   .: object
   .node: string
@@ -2366,8 +2467,13 @@ restore:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 run abandon:
   .: object
   .behind: array
@@ -2393,8 +2499,13 @@ run abandon:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused" | "released"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 run adopt:
   .: object
   .behind: array
@@ -2419,14 +2530,19 @@ run adopt:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 run hold:
   .: <event brought-back> | <event gate-passed> | <event gate-unwell> | <event held> | <event lane-finished> | <event
     lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
     resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
     run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
-    step-started>
+    step-named> | <event step-started>
 run list:
   .: object
   .cluster: object
@@ -2468,7 +2584,7 @@ run log:
     lane-finished> | <event lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event
     released> | <event resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event
     run-paused> | <event run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event
-    step-finished> | <event step-started>
+    step-finished> | <event step-named> | <event step-started>
   .records[].seq: number
   .run: string
 run release:
@@ -2476,7 +2592,7 @@ run release:
     lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
     resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
     run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
-    step-started>
+    step-named> | <event step-started>
 run report:
   .: object
   .file: string
@@ -2486,7 +2602,7 @@ run resolve:
     lane-started> | <event lane-stopped> | <event node-dropped> | <event overridden> | <event released> | <event
     resolved> | <event run-abandoned> | <event run-failed> | <event run-finished> | <event run-paused> | <event
     run-resumed> | <event run-started> | <event soaked> | <event step-failed> | <event step-finished> | <event
-    step-started>
+    step-named> | <event step-started>
 run resume:
   .: object
   .behind: array
@@ -2511,8 +2627,13 @@ run resume:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 run show:
   .: object
   .drivers: array
@@ -2962,8 +3083,13 @@ upgrade:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 upgrade finish:
   .: <plan> | object
   .behind: array
@@ -2988,8 +3114,13 @@ upgrade finish:
   .running.unknown[]: object
   .running.unknown[].node: string
   .running.unknown[].reason: string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 upgrade prepare:
   .: <plan> | object
   .behind: array
@@ -3015,8 +3146,13 @@ upgrade prepare:
   .running.unknown[].node: string
   .running.unknown[].reason: string
   .scriptUrl: null | string
+  .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .warnings: array
+  .warnings[]: object
+  .warnings[].error: string
+  .warnings[].part: string
 webhook:
   .: object
   .cluster: object

@@ -1,0 +1,39 @@
+// Says what became of the second backup of an upgrade, and of the copies of both.
+import type { RunState } from '../engine/state.ts'
+import type { PartId } from '../plan/types.ts'
+
+export interface RunWarning {
+  readonly part: PartId
+  readonly error: string
+}
+
+const stepsOf = ({ plan }: RunState) => plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'step')
+
+/** Its name, if it was taken and has passed its check. */
+export function findSecondBackup(state: RunState): string | undefined {
+  const step = stepsOf(state).find(({ action }) => action.do === 'take-second-backup')
+  return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
+}
+
+export const takeNewBackup = "take a new backup; older ones can't restore everything:  dcosctl backup"
+
+/** One for each optional step that has failed. `text` and `next` are for people. */
+export function explainWarnings(state: RunState): {
+  readonly warnings: readonly RunWarning[]
+  readonly text: readonly string[]
+  readonly next: readonly string[]
+} {
+  const failed = stepsOf(state).flatMap(({ id: part, optional, action }) => {
+    const step = state.steps.get(part)
+    return optional && step?.is === 'failed' ? [{ part, error: step.error, isCopy: action.do === 'copy-backup' }] : []
+  })
+  const copy = 'fill the other stores:  dcosctl backup copy'
+  return {
+    warnings: failed.map(({ part, error }) => ({ part, error })),
+    text: failed.map(
+      ({ error, isCopy }) =>
+        `Warning: ${isCopy ? 'a copy of a backup' : 'the backup of the upgraded masters'} failed: ${error.replace(/\.?$/, '.')}`,
+    ),
+    next: [...new Set(failed.map(({ isCopy }) => (isCopy ? copy : takeNewBackup)))],
+  }
+}
