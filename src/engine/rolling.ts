@@ -59,10 +59,11 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
       continue
     }
     // A stopped lane goes before new ones. It takes its node down again, so it waits for its turn
-    // too.
-    const [again] = toRetry
-    const choice = await nextLane(drive, rolling, again ? [again.node] : waiting, going)
+    // too. The chooser sees them all: one that is down may be what the others wait for.
+    const candidates = toRetry.length > 0 ? toRetry.map(({ node }) => node) : waiting
+    const choice = await nextLane(drive, rolling, candidates, going)
     if ('start' in choice && mayStart()) {
+      const again = toRetry.find(({ node }) => node === choice.start)
       if (again) toRetry.splice(toRetry.indexOf(again), 1)
       else waiting.splice(waiting.indexOf(choice.start), 1)
       start(choice.start, again ? again.because : choice.because)

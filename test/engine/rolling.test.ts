@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { execute } from '../../src/engine/engine.ts'
+import { execute, resume } from '../../src/engine/engine.ts'
 import { countWork } from '../count-work.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { plan, rolling, serves, stage, upgrade, upgradeOf } from './plans.ts'
@@ -94,6 +94,22 @@ test('a node that is done already is no canary', async () => {
     event.event === 'lane-started' ? [event.node] : event.event === 'soaked' ? ['soaked'] : [],
   )
   expect(order).toEqual(['a1', 'a2', 'a3', 'soaked', 'a4', 'a5'])
+})
+
+test('of two lanes that have stopped, the second may go first if the first waits for it', async () => {
+  const cluster = new FakeCluster(agents(2), 2)
+  const disk: Disk = []
+  for (const node of agents(2)) cluster.fault(node, 'script-fails')
+  await new Workstation(cluster, disk).execute(agentsPlan(agents(2), { budget: { failures: 1 } }))
+  for (const node of agents(2)) cluster.mend(node)
+  const { state, ports } = new Workstation(cluster, disk)
+  const choose: typeof ports.choose = async (_, { waiting }) => {
+    const isDone = disk.some(event => event.event === 'lane-finished')
+    const start = isDone ? 'a1' : 'a2'
+    return waiting.includes(start) ? { start, because: 'its turn' } : { wait: 'a2 is down' }
+  }
+
+  expect(await resume(state, { ...ports, choose })).toEqual({ run: 'finished' })
 })
 
 test('a canary that stops opens no window, whatever the budget', async () => {
