@@ -135,7 +135,7 @@ describe('an upgrade from 2.1.1 to 2.2.1', unless(why), () => {
 
     expect(written.some(path => path.endsWith('journal.jsonl'))).toBe(true)
     expect(written.filter(path => (statSync(path).mode & 0o077) !== 0)).toEqual([])
-    expect(remembered.every(text => text.includes('2.1.1 -> 2.2.1'))).toBe(true)
+    expect(remembered.every(text => text.includes('Upgrading DC/OS to 2.2.1'))).toBe(true)
     expect(secretsIn([...texts, ...remembered, ...[planned, ended].flatMap(Object.values)].join('\n'))).toEqual([])
   })
 
