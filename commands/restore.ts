@@ -17,7 +17,7 @@ What you can restore with --only:
   marathon:/ID     one app, or the apps and pods of one group
   metronome        all Metronome jobs
 
-With --node, zookeeper and replicated-log rebuild a single master from the others. That needs no backup and loses nothing.
+With --node, zookeeper and replicated-log rebuild a single master or member from the others. That needs no backup and loses nothing.
 
 ${runExits}`
   static override examples = [
@@ -65,7 +65,7 @@ ${runExits}`
       default: 'merge' as const,
     })(),
     node: Flags.string({
-      description: 'with --only zookeeper or replicated-log: rebuild only this master, from the others',
+      description: 'with --only zookeeper or replicated-log: rebuild only this master or member, from the others',
       helpValue: 'MASTER',
     }),
     identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),

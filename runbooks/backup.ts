@@ -1,6 +1,7 @@
 // Takes a backup while the cluster runs.
 
 import type { Absent, EnsembleFacts, Facts, Leads, MasterFacts } from '../src/cluster/facts.ts'
+import { disagree, formatDisagreement, type MemberComparison, sortByTrust } from '../src/cluster/member-comparison.ts'
 import { byRank, compareNames } from '../src/cluster/ranks.ts'
 import type { UnavailableMaster } from '../src/cluster/unavailable-master.ts'
 import type { Action, BackupWay, PlannedObject } from '../src/plan/actions.ts'
@@ -20,6 +21,12 @@ export interface BackupOptions {
   readonly purpose?: BackupPurpose
 }
 
+export interface RunningOptions extends BackupOptions {
+  readonly way: RunningWay
+  /** Whether ZooKeeper's members had the same data. */
+  readonly compared?: MemberComparison
+}
+
 export interface BackupFacts extends Pick<Facts, 'cluster' | 'masters' | 'holds'> {
   /** Services without a leader, even after a wait. What only the leader knows is left out. */
   readonly leaderless?: readonly Leaderless[]
@@ -34,7 +41,7 @@ type RunningWay = Exclude<BackupWay, 'stopped'>
 
 export function backup(
   facts: BackupFacts,
-  options: BackupOptions & { readonly way: RunningWay; readonly unavailable?: readonly UnavailableMaster[] },
+  options: RunningOptions & { readonly unavailable?: readonly UnavailableMaster[] },
   patience: TimeLimit,
 ): DcosPlan {
   const { way, unavailable = [] } = options
@@ -49,7 +56,7 @@ export function backup(
 
 export function backupOfEnsemble(
   { cluster, from, orElse, unavailable }: EnsembleFacts,
-  options: BackupOptions & { readonly way: RunningWay },
+  options: RunningOptions,
   patience: TimeLimit,
 ): DcosPlan {
   const serving = [from, ...orElse]
@@ -70,10 +77,13 @@ interface Running extends Pick<EnsembleFacts, 'cluster' | 'unavailable'> {
 
 function whileRunning(
   { cluster, serving, unavailable, lacking }: Running,
-  options: BackupOptions & Contents & { readonly way: RunningWay },
+  options: RunningOptions & Contents,
   patience: TimeLimit,
 ): DcosPlan {
   const unreached = unreachedOf(unavailable).map(({ name }) => name)
+  const { compared } = options
+  const objects = compared ? options.objects.map(object => fromMajority(object, compared)) : options.objects
+  const disagreement = compared && disagree(compared) ? [formatSourceNote(compared)] : []
   return {
     format: 1,
     runbook: 'backup',
@@ -81,14 +91,28 @@ function whileRunning(
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
-    notes: [...notesOf(options.way), ...unavailable.map(({ name, why }) => `${name}${notUsed}${why}`), ...lacking],
+    notes: [
+      ...notesOf(options.way),
+      ...unavailable.map(({ name, why }) => `${name}${notUsed}${why}`),
+      ...lacking,
+      ...disagreement,
+    ],
     accepted: [],
     stages: stages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorum(serving, patience, unreached)]),
-      stage('backup', 'Take the backup', backUp(options, patience)),
+      stage('backup', 'Take the backup', backUp({ ...options, objects }, patience)),
     ),
   }
 }
+
+function fromMajority(object: PlannedObject, compared: MemberComparison): PlannedObject {
+  if (!object.orElse || (object.what !== 'zookeeper-files' && object.what !== 'zookeeper-znodes')) return object
+  const [from = object.from, ...orElse] = sortByTrust([object.from, ...object.orElse], compared)
+  return { ...object, from, orElse }
+}
+
+const formatSourceNote = (compared: MemberComparison): string =>
+  `ZooKeeper's members disagree: ${formatDisagreement(compared)}. ${compared.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
 
 const notUsed = ' is not used as a source: '
 export const notIncluded = 'Not included: '

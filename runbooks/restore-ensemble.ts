@@ -1,6 +1,7 @@
 // Restores all of a ZooKeeper ensemble, on every member or on none. They may be other machines than the backup's.
+import type { Action } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
-import type { NodeName } from '../src/plan/types.ts'
+import type { NodeName, Step } from '../src/plan/types.ts'
 import { gate, stage, stages, step } from '../src/plan/words.ts'
 import { zookeeperQuorum } from './gates.ts'
 import { type RestoreZookeeperOptions, restoreFrame, servesRestoredData, whileStopped } from './restore-zookeeper.ts'
@@ -8,6 +9,9 @@ import { type RestoreZookeeperOptions, restoreFrame, servesRestoredData, whileSt
 export interface RestoreEnsembleOptions extends Omit<RestoreZookeeperOptions, 'version'> {
   readonly withoutUnit: readonly NodeName[]
 }
+
+export const giveUnit = (node: NodeName): Step<Action> =>
+  step(`unit-${node}`, `Give ZooKeeper on ${node} a systemd unit`, { do: 'give-zookeeper-unit', node })
 
 export function restoreEnsemble(options: RestoreEnsembleOptions): DcosPlan {
   const { masters: members, room, patience, lay, withoutUnit } = options
@@ -25,9 +29,7 @@ export function restoreEnsemble(options: RestoreEnsembleOptions): DcosPlan {
       ]),
       stage('lay', 'Copy the restored data to every member', [
         step('image', 'Copy the same data to every member', lay),
-        ...withoutUnit.map(node =>
-          step(`unit-${node}`, `Give ZooKeeper on ${node} a systemd unit`, { do: 'give-zookeeper-unit', node }),
-        ),
+        ...withoutUnit.map(giveUnit),
       ]),
       stage('swap', 'Stop ZooKeeper and switch to the restored data', [
         whileStopped('zookeeper', 'ZooKeeper', options),

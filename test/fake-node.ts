@@ -72,6 +72,8 @@ export interface FakeNode {
   namesLeader: string | undefined
   zookeeper: FakeZooKeeper
   zxid: bigint
+  znodes: number
+  zookeeperVersion: string
   /** Where its ZooKeeper leads. */
   syncedFollowers: number
   /** What its ZooKeeper's file of that name holds. */
@@ -134,6 +136,8 @@ export function fakeNode(
     namesLeader: undefined,
     zookeeper: 'follower',
     zxid: 0x200000010n,
+    znodes: 41,
+    zookeeperVersion: '3.4.14',
     syncedFollowers: 2,
     myid: name.replace(/\D/g, ''),
     overlayRecovered: undefined,
@@ -292,10 +296,10 @@ function zookeeperLine(node: FakeNode, port: number, within: number): Duplex {
 const srvr = (node: FakeNode): string =>
   node.zookeeper === 'refuses-word' ? 'srvr is not executed because it is not in the whitelist.\n' : stateOf(node)
 
-const stateOf = ({ zookeeper, zxid }: FakeNode): string =>
+const stateOf = ({ zookeeper, zxid, znodes, zookeeperVersion }: FakeNode): string =>
   zookeeper === 'not-serving'
     ? 'This ZooKeeper instance is not currently serving requests\n'
-    : `Zookeeper version: 3.4.14-4c25d480e66aadd371de8bd2fd8da255ac140bcf, built on 03/06/2019 16:18 GMT
+    : `Zookeeper version: ${zookeeperVersion}-4c25d480e66aadd371de8bd2fd8da255ac140bcf, built on 03/06/2019 16:18 GMT
 Latency min/avg/max: 0/0/12
 Received: 117
 Sent: 116
@@ -303,7 +307,7 @@ Connections: 3
 Outstanding: 0
 Zxid: 0x${zxid.toString(16)}
 Mode: ${zookeeper}
-Node count: 41
+Node count: ${znodes}
 `
 
 const mntr = ({ zookeeper, syncedFollowers }: FakeNode): string =>

@@ -1,12 +1,13 @@
 // Chooses how to back up: running, with one service stopped, or without a quorum.
 
-import { type BackupOptions, backup, backupOfEnsemble } from '../../runbooks/backup.ts'
+import { type BackupOptions, backup, backupOfEnsemble, type RunningOptions } from '../../runbooks/backup.ts'
 import { backupAtRest } from '../../runbooks/backup-at-rest.ts'
 import { backupStopped } from '../../runbooks/backup-stopped.ts'
 import { because, type DcosctlError, refused, remedyOf } from '../base/errors.ts'
 import { pollUntil } from '../base/poll.ts'
 import { requireDcos } from '../cli/kinds.ts'
 import type { MasterFacts } from '../cluster/facts.ts'
+import { disagree, type MemberComparison } from '../cluster/member-comparison.ts'
 import { isReadable } from '../cluster/member-on-disk.ts'
 import type { UnavailableMaster } from '../cluster/unavailable-master.ts'
 import { majorityOf } from '../cluster/zookeeper-members.ts'
@@ -14,6 +15,7 @@ import { patienceOf } from '../config/time-limits.ts'
 import { lookAtDisks } from '../lock/disks/look.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, TimeLimit } from '../plan/types.ts'
+import { compareMemberCounts } from '../survey/compare-members.ts'
 import { surveyEnsemble } from '../survey/ensemble.ts'
 import { isOutage, NoLeader } from '../survey/outage.ts'
 import { survey } from '../survey/survey.ts'
@@ -32,8 +34,6 @@ export interface WayFlags {
   readonly reason?: string | undefined
   readonly quiet?: boolean | undefined
 }
-
-type RunningOptions = Omit<Parameters<typeof backup>[1], 'unavailable'>
 
 /** Seconds. An election takes a few, and a starting server up to twenty (initLimit). */
 const quorumWithin = 30
@@ -60,11 +60,19 @@ export async function planOfWay(
     if (quorum !== 'serves') throw needsQuorum('stopped', quorum)
     const accepted = world.file.masters.length === 1 ? [acceptOutage(flags, by)] : []
     const facts = await surveyWhenHealthy(world, patience.cluster.within, waiting)
-    return backupStopped(facts, { ...options, patience, accepted })
+    const compared = await compareMemberCounts(world, masterNames(world))
+    if (!disagree(compared)) return backupStopped(facts, { ...options, patience, accepted })
+    // While a member of the majority is stopped, an odd one could come to lead.
+    const plan = backup(facts, { ...options, way: 'files', compared }, patience.cluster)
+    return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
   const way = flags.way === 'api' ? 'api' : 'files'
   if (quorum === 'serves') {
-    if (isEnsemble(world)) return backupOfEnsemble(await surveyEnsemble(world), { ...options, way }, patience.cluster)
+    if (isEnsemble(world)) {
+      const facts = await surveyEnsemble(world)
+      const compared = await compareAvailable(world, facts.unavailable)
+      return backupOfEnsemble(facts, { ...options, way, compared }, patience.cluster)
+    }
     // If the leader just went down, the next one has to recover first.
     const ask = () => catchOutage(planFromServing(world, { ...options, way }, patience.cluster))
     const seen = await pollUntil(
@@ -112,15 +120,21 @@ async function planFromServing(world: World, options: RunningOptions, patience: 
   const { world: serving, unavailable } = await withoutUnavailableMasters(world)
   const look = 'find out more:  dcosctl check'
   try {
-    const facts = await survey(serving)
+    const [facts, compared] = await Promise.all([survey(serving), compareAvailable(world, unavailable)])
     if (!zookeeperMayLead(facts.masters, unavailable)) throw new NoLeader('No ZooKeeper server leads.', look)
-    return backup(facts, { ...options, unavailable }, patience)
+    return backup(facts, { ...options, unavailable, compared }, patience)
   } catch (error) {
     if (wantsLogin(error)) return withoutLeaders(world, options, patience, error)
     if (!(error instanceof NoLeader) || unavailable.length === 0) throw error
     throw new NoLeader(`${unavailable.map(({ why }) => why).join('; ')}. Of the other masters: ${error.message}`, look)
   }
 }
+
+const compareAvailable = (world: World, unavailable: readonly UnavailableMaster[]): Promise<MemberComparison> =>
+  compareMemberCounts(
+    world,
+    masterNames(world).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
+  )
 
 /** Followers are enough for a backup. Their leader may be a master that can't be reached. */
 const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly UnavailableMaster[]): boolean =>
@@ -136,7 +150,7 @@ async function withoutLeaders(
 ): Promise<DcosPlan> {
   const { facts, unavailable } = await surveyWithoutLeaders(world)
   if (!zookeeperMayLead(facts.masters, unavailable)) throw trouble
-  return backup(facts, { ...options, unavailable }, patience)
+  return backup(facts, { ...options, unavailable, compared: await compareAvailable(world, unavailable) }, patience)
 }
 
 const needsQuorum = (way: string, quorum: NoQuorum): DcosctlError =>

@@ -1,23 +1,32 @@
 // Checks that a rebuilt ZooKeeper server has caught up and has its own id.
 
+import { findOddMembers, formatDisagreement } from '../cluster/member-comparison.ts'
 import { troubleAmong } from '../cluster/zookeeper-members.ts'
 import { zookeeperData, zookeeperIdFile } from '../dcos/service-data.ts'
-import { logsOf } from '../dcos/units.ts'
+import { compareMemberCounts } from '../survey/compare-members.ts'
 import { zookeeperMembers } from '../survey/zookeeper-members.ts'
 import { serverCounters } from '../survey/zookeeper-server.ts'
+import { isEnsemble, zookeeperLogsOn } from '../world/kind.ts'
 import type { World } from '../world/world.ts'
 import type { Ask } from './checker.ts'
 
 export const memberIsFilled: Ask<'member-is-filled'> = async ({ node, others }, world) => {
   const members = await zookeeperMembers(world, [node, ...others])
   const leader = members.find(({ stands }) => stands === 'leads')?.name
-  const trouble =
-    troubleAmong(members) ?? (await idProblem(world, node, others)) ?? (await missingFollowers(world, leader, others))
+  // The members of an ensemble show their ids at login, and may refuse `mntr`.
+  const ofMaster = async () =>
+    isEnsemble(world) ? undefined : ((await idProblem(world, node, others)) ?? missingFollowers(world, leader, others))
+  const trouble = troubleAmong(members) ?? (await ofMaster()) ?? (await findOtherData(world, node, others))
   const wanted = `${node} in the quorum, with the data of ${others.join(' and ')}`
   if (trouble === undefined) {
     return { well: true, saw: leader === node ? `${node} leads` : `${node} follows ${leader} and is in sync`, wanted }
   }
-  return { well: false, saw: trouble, wanted, remedy: `see why:  ${logsOf('zookeeper', node)}` }
+  return { well: false, saw: trouble, wanted, remedy: `see why:  ${zookeeperLogsOn(world, node)}` }
+}
+
+async function findOtherData(world: World, node: string, others: readonly string[]): Promise<string | undefined> {
+  const compared = await compareMemberCounts(world, [node, ...others])
+  return findOddMembers(compared).includes(node) ? formatDisagreement(compared) : undefined
 }
 
 /** The number of followers that receive new writes from the leader. */

@@ -1,4 +1,4 @@
-// Checks that a master can go down: the others are healthy and remain a quorum.
+// Checks that a master can go down: the others are healthy, agree, and remain a quorum.
 
 import { majorityOf } from '../cluster/zookeeper-members.ts'
 import type { NodeName, Verdict } from '../plan/types.ts'
@@ -7,6 +7,7 @@ import { objectToRunningSteps } from '../survey/running-steps.ts'
 import type { World } from '../world/world.ts'
 import { allServing } from './all-serving.ts'
 import type { Ask } from './checker.ts'
+import { objectToDisagreement } from './members-agree.ts'
 import { registrarRecovered } from './registrar-recovered.ts'
 import { zookeeperQuorum } from './zookeeper-quorum.ts'
 
@@ -38,7 +39,10 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
         zookeeperQuorum({ ask: 'zookeeper-quorum', masters: all }, world, signal),
       ])
   const wrong = [...ofAll.filter(({ well }) => !well), ...ofOthers]
-  if (wrong.length === 0) return steps ?? { well: true, saw: sayHealthy(others), wanted }
+  if (wrong.length === 0) {
+    const objection = (await objectToDisagreement(world, node, others, 'restart')) ?? steps
+    return objection ?? { well: true, saw: sayHealthy(others), wanted }
+  }
   const saw = [...new Set(wrong.map(({ saw }) => saw))].join('; ')
   if (wrong.some(({ remedy }) => remedy === restoreAllLogs)) return { well: false, saw, wanted, remedy: restoreAllLogs }
   if (ofOthers.length > 0)

@@ -1,10 +1,11 @@
 // Checks that the other ZooKeeper servers have all data and can do without this one.
 
 import { troubleWithout } from '../cluster/zookeeper-members.ts'
-import { logsOf } from '../dcos/units.ts'
 import { objectToRunningSteps } from '../survey/running-steps.ts'
 import { zookeeperMembers } from '../survey/zookeeper-members.ts'
+import { zookeeperLogsOn } from '../world/kind.ts'
 import type { Ask } from './checker.ts'
+import { objectToDisagreement } from './members-agree.ts'
 
 export const othersCanFill: Ask<'others-can-fill'> = async ({ node, others }, world) => {
   const wanted = `${others.join(' and ')} in sync`
@@ -14,6 +15,7 @@ export const othersCanFill: Ask<'others-can-fill'> = async ({ node, others }, wo
   ])
   if (steps) return steps
   const trouble = troubleWithout(node, members)
-  if (trouble === undefined) return { well: true, saw: wanted, wanted }
-  return { well: false, saw: trouble, wanted, remedy: `see why:  ${logsOf('zookeeper', ...others)}` }
+  if (trouble === undefined)
+    return (await objectToDisagreement(world, node, others, 'rebuild')) ?? { well: true, saw: wanted, wanted }
+  return { well: false, saw: trouble, wanted, remedy: `see why:  ${zookeeperLogsOn(world, ...others)}` }
 }

@@ -49,7 +49,8 @@ export async function runHealthChecks(
   useAnswersAgain(world)
   // Agents that nobody can list, since no master leads, are not asked either.
   const agents = isEnsemble(world) ? [] : await discoverAgents(world).catch(() => [])
-  const within = checkWithin(masterNames(world).length + agents.length)
+  const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
+  const within = Math.max(checkWithin(masterNames(world).length + agents.length), ...requested)
   const look = () => {
     const signal = AbortSignal.timeout(within)
     const observed = observe(world, signal, past)
@@ -96,7 +97,7 @@ export function selectChecks(
 ): readonly HealthCheck[] {
   const healthChecks = checksFor(kind)
   if (name === undefined && overTime && !all) return healthChecks.filter(check => check.overTime)
-  if (name === undefined) return healthChecks.filter(({ isBasic }) => all || isBasic)
+  if (name === undefined) return healthChecks.filter(({ isBasic, onRequest }) => (all ? !onRequest : isBasic))
   refuseUnknown([name], healthChecks)
   return healthChecks.filter(({ id }) => id === name)
 }

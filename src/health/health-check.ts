@@ -19,6 +19,8 @@ export interface HealthCheck {
   readonly severity: Severity
   /** Whether it runs without `--all`. Upgrades wait for the same checks. */
   readonly isBasic?: true
+  /** It runs only if it is named, and may take this long. */
+  readonly onRequest?: { readonly timeoutMs: number }
   /** Compares with earlier readings of this machine: what `--since` asks. */
   readonly overTime?: true
   /** Why it matters, for somebody who reads it for the first time. */

@@ -81,7 +81,6 @@ export async function planRestoreFrom(
   const world = inStore(opened, from.store)
   const only = parseOnly(from.only)
   if (!ofEnsembles.includes(only.what)) requireDcos(world.file, `--only ${only.what}`)
-  if (from.node !== null) requireDcos(world.file, '--node')
   const at = from.at === null ? undefined : parseAt(from.at)
   const [into, node, identity] = [from.into ?? undefined, from.node ?? undefined, from.identity ?? undefined]
   const options = { only, at, into, how: from.how, node, identity, accepted: acceptable }

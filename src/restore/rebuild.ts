@@ -1,6 +1,7 @@
 // Plans `restore --node`: one master gets its data from the others, without a backup.
 import { refused } from '../base/errors.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { nodeWord } from '../world/kind.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { type Only, type RestoreOptions, refuseOptions } from './options.ts'
 import { planRebuiltLogs } from './replicated-log/plan-replicated-log.ts'
@@ -25,9 +26,12 @@ export async function planRebuild(
   refuseOptions(options, ['at', 'into'])
   const masters = masterNames(world)
   if (!masters.includes(node))
-    throw refused(`There is no master ${node} in ${world.file.cluster.name}.`, `one of these:  ${masters.join(', ')}`)
+    throw refused(
+      `There is no ${nodeWord(world)} ${node} in ${world.file.cluster.name}.`,
+      `one of these:  ${masters.join(', ')}`,
+    )
   const plan = await rebuild(world, node, accepted)
   if (named === null) return plan
-  const unused = `The backup you named (${named}) is not used: ${node} gets its data from the other masters.`
+  const unused = `The backup you named (${named}) is not used: ${node} gets its data from the other ${nodeWord(world)}s.`
   return { ...plan, notes: [unused, ...plan.notes] }
 }

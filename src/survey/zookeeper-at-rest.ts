@@ -9,7 +9,7 @@ import { logScript, memberScript } from '../formats/zookeeper/hot-copy.ts'
 import { lastRecordOf } from '../formats/zookeeper/last-record.ts'
 import { failureOf } from '../ssh/errors.ts'
 import type { Host } from '../ssh/host.ts'
-import { nodeWord, observes, zookeeperOn } from '../world/kind.ts'
+import { listVoters, nodeWord, observes, zookeeperOn } from '../world/kind.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { inDataFolders } from './in-data-folders.ts'
 import { provesDown } from './outage.ts'
@@ -32,8 +32,6 @@ export async function membersAtRest(world: Pick<World, 'hosts' | 'file'>): Promi
   return members.toSorted(compareForElection)
 }
 
-const votersOf = (world: Pick<World, 'file'>) => masterNames(world).filter(name => !observes(world, name))
-
 /** `unknown`: why so many servers can't be asked that they may be a quorum. */
 export type Quorum = 'serves' | 'none' | { readonly unknown: readonly unknown[] }
 
@@ -49,7 +47,7 @@ export async function lookForQuorum(world: Pick<World, 'hosts' | 'file'>): Promi
   } catch (error) {
     const reasons: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
     const unknown = reasons.filter(reason => !provesDown(reason))
-    return unknown.length < majorityOf(votersOf(world).length) ? 'none' : { unknown }
+    return unknown.length < majorityOf(listVoters(world).length) ? 'none' : { unknown }
   }
 }
 
@@ -101,7 +99,7 @@ async function lastLogged(host: Host, server: ZookeeperServer, logs: readonly st
  * it. Logs of a later epoch prove nothing, since a new leader may have undone it.
  */
 export async function committedAtRest(world: Pick<World, 'hosts' | 'file'>, zxid: bigint): Promise<string> {
-  const all = votersOf(world).length
+  const all = listVoters(world).length
   const majority = majorityOf(all)
   const members = (await membersAtRest(world)).filter(({ name }) => !observes(world, name))
   const holders = members.filter(

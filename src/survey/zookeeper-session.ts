@@ -8,6 +8,7 @@ import { masterNames, type World } from '../world/world.ts'
 import { bootClock } from '../zookeeper/session/clock.ts'
 import type { SessionOptions } from '../zookeeper/session/connection.ts'
 import { NoServer } from '../zookeeper/session/errors.ts'
+import { isKnownOdd } from './odd-members.ts'
 import { isConnectionFailure } from './outage.ts'
 
 /** @throws NodeError if none of them can be reached */
@@ -23,8 +24,10 @@ export async function reachOne(world: World, masters: readonly NodeName[]): Prom
 export async function connectionOptions(world: World, masters: readonly NodeName[]) {
   await reachOne(world, masters)
   const { auth, sessionTimeout } = world.file.zookeeper
+  // An odd member may lack the lock, or the znodes that a restore compares with.
+  const inOrder = masters.toSorted((a, b) => Number(isKnownOdd(world, a)) - Number(isKnownOdd(world, b)))
   return {
-    dial: masters.map(name => ({
+    dial: inOrder.map(name => ({
       name,
       async connect(within: number) {
         const { port, loopback = false } = zookeeperOn(world, name)

@@ -4,6 +4,7 @@ import { refused } from '../base/errors.ts'
 import type { ZookeeperServer } from '../cluster/zookeeper-server.ts'
 import type { ClusterFile, EnsembleMember } from '../config/schema.ts'
 import { zookeeperOfMaster } from '../dcos/service-data.ts'
+import { logsOf } from '../dcos/units.ts'
 import { zookeeperOfMember } from '../ensemble/server.ts'
 import type { NodeName } from '../plan/types.ts'
 
@@ -27,7 +28,17 @@ export const zookeeperOn = (world: WithFile, node: NodeName): ZookeeperServer =>
 export const observes = (world: WithFile, node: NodeName): boolean =>
   isEnsemble(world) && memberNamed(world, node).observer === true
 
+export const listVoters = (world: WithFile): readonly NodeName[] =>
+  world.file.masters.map(({ name }) => name).filter(name => !observes(world, name))
+
 export const nodeWord = (world: WithFile): 'master' | 'member' => (isEnsemble(world) ? 'member' : 'master')
+
+/** Returns the command that shows ZooKeeper's log on these nodes, or on all. */
+export function zookeeperLogsOn(world: WithFile, ...nodes: readonly NodeName[]): string {
+  if (!isEnsemble(world)) return logsOf('zookeeper', ...nodes)
+  const [first = ''] = [...nodes, ...listVoters(world)]
+  return `dcosctl node logs ${nodes.join(' ') || '--members'} --unit ${zookeeperOn(world, first).unit}`
+}
 
 /** What ZooKeeper's /cluster-id must hold. dcosctl writes none into an ensemble, whose members were identified at login. */
 export const idInZookeeper = (world: WithFile): string | undefined =>

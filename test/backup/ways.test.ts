@@ -128,7 +128,7 @@ test('a master that went away after it was looked at is left out, and the others
     return {
       ...real,
       connect: (...how: Parameters<typeof real.connect>) => {
-        // Asked for the quorum, then how it is; it is down when it is asked what it leads.
+        // Asked for the quorum, then how it is; it is down when it is asked what it leads, and its count.
         if (name === 'm2' && ++asked === 3) fake.node('m2').zookeeper = 'closed'
         return real.connect(...how)
       },
@@ -143,7 +143,7 @@ test('a master that went away after it was looked at is left out, and the others
   )
 
   expect(plan.notes.join('\n')).toContain('m2 is not used as a source: ZooKeeper is not running on m2')
-  expect(asked).toBe(4)
+  expect(asked).toBe(5)
 })
 
 test('servers that can not be asked are not taken for a lost quorum: the backup is refused, with what helps', async () => {

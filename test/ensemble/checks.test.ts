@@ -22,6 +22,7 @@ const standalone = (lines: string) => ({ files: { '/etc/zoo.cfg': `clientPort=21
 test.each<[string, Partial<FakeMember>]>([
   ['error zookeeper-quorum: zk2 is not in the quorum', { process: undefined }],
   ['error hosts-answer: zk2: /etc/zoo.cfg', { files: {} }],
+  ['error zookeeper-same-data: zk2 has 4 znodes fewer than zk1 and zk3', { znodes: 8 }],
   ['warning disk-space: zk2', { freeKib: 1_500_000 }],
   ['error disk-space: zk2', { freeKib: 500_000 }],
   ['warning clock-in-sync: zk2', { clockAhead: 60_000 }],

@@ -29,6 +29,7 @@ export interface FakeMember {
   files: Record<string, string>
   mode: string
   version: string
+  znodes: number
   freeKib: number
   clockAhead: number
 }
@@ -54,6 +55,7 @@ export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
       files: { '/etc/zoo.cfg': config.join('\n'), '/data/myid': `${id}\n` },
       mode: id === 1 ? 'leader' : id > voters ? 'observer' : 'follower',
       version: '3.9.5',
+      znodes: 12,
       freeKib: 9_000_000,
       clockAhead: 0,
     }),
@@ -102,13 +104,13 @@ function answer(
     : prints(files[path])
 }
 
-function srvr(name: string, { process, version, mode }: FakeMember): Duplex {
+function srvr(name: string, { process, version, mode, znodes }: FakeMember): Duplex {
   if (!process) throw new PortClosed(name, { what: 'nothing listens' })
   return Duplex.from(async function* (asked: AsyncIterable<Buffer>) {
     for await (const word of asked)
       return yield Buffer.from(
         String(word) === 'srvr'
-          ? `Zookeeper version: ${version}-abc\nZxid: 0x100000005\nMode: ${mode}\nNode count: 12\n`
+          ? `Zookeeper version: ${version}-abc\nZxid: 0x100000005\nMode: ${mode}\nNode count: ${znodes}\n`
           : `${word} is not executed because it is not in the whitelist.\n`,
       )
   })

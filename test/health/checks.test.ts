@@ -2,7 +2,6 @@
 import { describe, expect, test, vi } from 'vitest'
 import { type NodeHost, readNodeHost } from '../../src/dcos/node-host.ts'
 import { zookeeperTransactions } from '../../src/dcos/service-data.ts'
-import { basicChecks } from '../../src/health/checks/basic.ts'
 import { healthChecks } from '../../src/health/checks/index.ts'
 import type { Reading } from '../../src/health/history.ts'
 import { agent, ago, app, disk, healthy, inDays, manifestOf, object, observed, type Seen } from './seen-cluster.ts'
@@ -112,7 +111,8 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'zookeeper-files': mntr({ zk_open_file_descriptor_count: 4000 }),
 }
 
-const checklist = healthChecks.filter(check => !basicChecks.includes(check))
+/** Those that compare members have their examples in test/zookeeper/diverged-members.test.ts. */
+const checklist = healthChecks.filter(({ isBasic, onRequest }) => !isBasic && !onRequest)
 
 test('every check of the list has an example of what makes it fail', () => {
   expect(Object.keys(broken).toSorted()).toEqual(checklist.map(({ id }) => id).toSorted())
@@ -214,18 +214,15 @@ const healthyIfAbsent: Readonly<Record<string, string>> = {
   authority: 'open DC/OS has none',
 }
 
-test.each(healthChecks.filter(({ isBasic }) => !isBasic))(
-  '$id does not call healthy what nobody could measure',
-  async ({ id, ask, limit, severity }) => {
-    const blank = observed({ ...healthy, host: readNodeHost(''), mntr: {} })
-    const measuring = (['masterHosts', 'nodeHosts', 'zookeeper'] as const).map(source => vi.spyOn(blank, source))
+test.each(checklist)('$id does not call healthy what nobody could measure', async ({ id, ask, limit, severity }) => {
+  const blank = observed({ ...healthy, host: readNodeHost(''), mntr: {} })
+  const measuring = (['masterHosts', 'nodeHosts', 'zookeeper'] as const).map(source => vi.spyOn(blank, source))
 
-    const finding = await ask(blank, limit?.usual ?? 0)
+  const finding = await ask(blank, limit?.usual ?? 0)
 
-    const isMeasuring = measuring.some(({ mock }) => mock.calls.length > 0)
-    const usual = await severityOf(id, {})
-    const unmeasured = severity === 'note' || usual === 'note' ? ['note', 'warning'] : ['warning']
-    const expected = isMeasuring && !(id in healthyIfAbsent) ? unmeasured : [usual]
-    expect(expected, finding.saw).toContain(finding.well ? 'healthy' : (finding.severity ?? severity))
-  },
-)
+  const isMeasuring = measuring.some(({ mock }) => mock.calls.length > 0)
+  const usual = await severityOf(id, {})
+  const unmeasured = severity === 'note' || usual === 'note' ? ['note', 'warning'] : ['warning']
+  const expected = isMeasuring && !(id in healthyIfAbsent) ? unmeasured : [usual]
+  expect(expected, finding.saw).toContain(finding.well ? 'healthy' : (finding.severity ?? severity))
+})

@@ -40,12 +40,13 @@ describe('asking', () => {
     expect(wrong.map(({ id, unknown }) => [id, unknown])).toEqual([
       ['zookeeper-quorum', true],
       ['no-deployments', undefined],
+      ['zookeeper-same-data', true],
     ])
     expect(checkTable(wrong, false)).toMatch(
       /^UNKNOWN +zookeeper-quorum(?:.|\n)*^FAILED +no-deployments +1 running, for \/pod$/m,
     )
     expect(failure?.message).toBe(
-      '1 of 7 checks failed on orchard: no-deployments.\n1 of 7 checks got no answer from orchard: zookeeper-quorum.',
+      '1 of 8 checks failed on orchard: no-deployments.\n1 of 8 checks got no answer from orchard: zookeeper-quorum.',
     )
     expect(failure?.next.join('\n')).toMatch(/dcosctl apps cancel d1$/m)
   })

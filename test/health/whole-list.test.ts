@@ -14,7 +14,7 @@ import { contentOf } from '../store/content-of.ts'
 import { circumstances } from '../store/sample-backup.ts'
 
 /** Without earlier numbers, trends are not asked. */
-const checklist = healthChecks.filter(({ overTime }) => !overTime)
+const checklist = healthChecks.filter(({ overTime, onRequest }) => !overTime && !onRequest)
 
 const findings = async ({ world }: FakeWorld) =>
   (await runHealthChecks(world, checklist)).flatMap(({ id, healthy, severity, saw }) =>

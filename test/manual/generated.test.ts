@@ -17,13 +17,13 @@ const checklist = [
   '',
   'dcosctl looks at the hosts over SSH: at all masters and, in a large cluster, at 50 of the agents. You can set your own limits in the',
   '[cluster file](cluster-file.md), under `checks.limits`.',
-  ...healthChecks.flatMap(({ id, title, severity, why, source, limit, isBasic }) => [
+  ...healthChecks.flatMap(({ id, title, severity, why, source, limit, isBasic, onRequest }) => [
     '',
     `## ${title}`,
     '',
     why,
     '',
-    `\`${id}\`, ${severity}${isBasic ? ', also checked without `--all`' : ''}${limit ? `. Limit: ${limit.usual} ${limit.unit}` : ''}. Source: ${source}`,
+    `\`${id}\`, ${severity}${isBasic ? ', also checked without `--all`' : ''}${onRequest ? ', not part of `--all`' : ''}${limit ? `. Limit: ${limit.usual} ${limit.unit}` : ''}. Source: ${source}`,
   ]),
   '',
 ].join('\n')

@@ -79,7 +79,7 @@ describe('it is refused before the start', () => {
       { name: 'm3', stands: 'behind' },
     ]
 
-    expect(() => whoCanFill('m2', members, false)).toThrow(
+    expect(() => whoCanFill(fakeWorld().world, 'm2', members, false)).toThrow(
       expect.objectContaining({
         message: "ZooKeeper on m2 can't be rebuilt yet: m3 has not caught up with the leader.",
         next: ['wait until it has, then try again'],

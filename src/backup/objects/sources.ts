@@ -4,7 +4,7 @@ import { Failed } from '../../base/errors.ts'
 import { parseClusterFile } from '../../config/load.ts'
 import { decodeLogArchive } from '../../formats/replicated-log/archive.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
-import { decodeZookeeperArchive } from '../../formats/zookeeper/decode-archive.ts'
+import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { PlannedObject } from '../../plan/actions.ts'
 import { parseKnownHosts } from '../../ssh/known-hosts.ts'
 import { collected } from '../../store/bytes.ts'
@@ -22,7 +22,8 @@ import { nodeFiles, readNodeFiles } from './node-files.ts'
 import { parseJson } from './parse-json.ts'
 import { replicatedLogs, replicatedLogsStopped } from './replicated-logs.ts'
 import type { OpenSource } from './source.ts'
-import { sayNote, zookeeperFiles, zookeeperFilesAtRest, zookeeperFilesStopped } from './zookeeper-files.ts'
+import { decodeAndCheckDigest, sayNote } from './zookeeper-digest.ts'
+import { zookeeperFiles, zookeeperFilesAtRest, zookeeperFilesStopped } from './zookeeper-files.ts'
 import { zookeeperZnodes } from './zookeeper-znodes.ts'
 
 const sources: { readonly [W in PlannedObject['what']]: OpenSource } = {
@@ -46,11 +47,15 @@ export const sourceOf: OpenSource = (world, object, signal, run) => sources[obje
 /** Bytes. The known hosts of ten thousand agents take 2 MB. */
 const largestText = 32 * 1024 * 1024
 
+/** Up to this size, a tree is built if its digest is in doubt. */
+const maxTreeBytes = 64 * 1024 * 1024
+
 /** @throws Error if the content differs from what the manifest says */
 export const decodeObject: Decode = async ({ name, content }, plain) => {
   switch (content.kind) {
     case 'zookeeper-files': {
-      const { exactAt, notes } = await decodeZookeeperArchive(plain, { fuzzEnd: BigInt(content.fuzzEnd) })
+      const maxKeptBytes = hasTreeDigest(content.serverVersion) ? maxTreeBytes : 0
+      const { exactAt, notes } = await decodeAndCheckDigest(plain, { fuzzEnd: BigInt(content.fuzzEnd), maxKeptBytes })
       const said = exactAt === undefined ? 'none' : hex(exactAt)
       if (said === content.exactAt) return
       throw new Failed(`it is exact at ${said}, the manifest says ${content.exactAt}: ${notes.map(sayNote).join('; ')}`)

@@ -4,33 +4,35 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { Failed } from '../../base/errors.ts'
 import { lowerZxid } from '../../formats/zookeeper/choose-files.ts'
-import { hex, type Note } from '../../formats/zookeeper/damage.ts'
-import {
-  type ArchiveContents,
-  type ArchiveOptions,
-  decodeZookeeperArchive,
-} from '../../formats/zookeeper/decode-archive.ts'
-import { zookeeperCopyScript } from '../../formats/zookeeper/hot-copy.ts'
+import { hex } from '../../formats/zookeeper/damage.ts'
+import type { ArchiveContents, ArchiveOptions } from '../../formats/zookeeper/decode-archive.ts'
+import { hasTreeDigest } from '../../formats/zookeeper/tree-digest.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ContentOf } from '../../store/content.ts'
-import { inDataFolders } from '../../survey/in-data-folders.ts'
 import { committedAtRest } from '../../survey/zookeeper-at-rest.ts'
+import { hotCopy } from '../../survey/zookeeper-copy.ts'
 import { serverState } from '../../survey/zookeeper-server.ts'
-import { zookeeperOn } from '../../world/kind.ts'
-import type { World } from '../../world/world.ts'
+import { masterNames, type World } from '../../world/world.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { shownZnode } from './shown-znode.ts'
-import { idleWithin, type OpenSource } from './source.ts'
+import type { OpenSource, Source } from './source.ts'
 import { stoppedCopy } from './stopped-copy.ts'
+import { decodeAndCheckDigest, sayNote, WrongTreeError } from './zookeeper-digest.ts'
+import { type ChosenSource, chooseSource, rejectSource } from './zookeeper-source.ts'
+
+export { sayNote }
 
 /** From a running server. */
-export const zookeeperFiles: OpenSource = async (world, { from }, signal) => {
+export const zookeeperFiles: OpenSource = async (world, object, signal) => {
+  const source = await chooseSource(world, object, signal)
+  const { from } = source
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
   const { zxid: before, version, znodes: served } = await serverState(world, from)
   // Later versions write a snapshot when they start.
   const anyEpoch = version?.startsWith('3.4.') === true
-  const { bytes, begun } = askOnFirstByte(await hotCopy(world, from, signal, anyEpoch), () => serverState(world, from))
-  return read(bytes, from, { fuzzEnd: before }, async (exactAt, copy) => {
+  const copyAgain = () => hotCopy(world, from, signal, anyEpoch)
+  const { bytes, begun } = askOnFirstByte(await copyAgain(), () => serverState(world, from))
+  return read(world, bytes, { ...source, fuzzEnd: before, version, copyAgain }, async (exactAt, copy) => {
     if (anyEpoch) requireFirstLog(from, copy, served)
     await committed(world, from, exactAt)
     const { zxid: linked, znodes } = await begun
@@ -75,8 +77,8 @@ function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T
  * unknown, but never after the exact state.
  */
 export const zookeeperFilesAtRest: OpenSource = async (world, { from }, signal) => {
-  const stdout = await hotCopy(world, from, signal)
-  return read(stdout, from, { fuzzEnd: 'at rest' }, async exactAt => ({
+  const copyAgain = () => hotCopy(world, from, signal)
+  return read(world, await copyAgain(), { from, marks: {}, fuzzEnd: 'at rest', copyAgain }, async exactAt => ({
     serverVersion: 'unknown',
     fuzzEnd: hex(exactAt),
     atRest: true,
@@ -86,8 +88,9 @@ export const zookeeperFilesAtRest: OpenSource = async (world, { from }, signal) 
 
 /** From a stopped server's copy. It runs again, and knows if its last change was committed. */
 export const zookeeperFilesStopped: OpenSource = async (world, { from }, signal, run) => {
-  const stdout = await stoppedCopy(world, from, 'zookeeper', run, signal)
-  return read(stdout, from, { fuzzEnd: 'at rest' }, async exactAt => {
+  const source = await chooseSource(world, { from }, signal, masterNames(world))
+  const copyAgain = () => stoppedCopy(world, from, 'zookeeper', run, signal)
+  return read(world, await copyAgain(), { ...source, fuzzEnd: 'at rest', copyAgain }, async exactAt => {
     const { zxid, version, znodes } = await serverState(world, from)
     // A single server starts a new epoch by itself and takes nothing back.
     const alone = world.file.masters.length === 1
@@ -103,38 +106,32 @@ export const zookeeperFilesStopped: OpenSource = async (world, { from }, signal,
   })
 }
 
-/** A tar of the files of a running server. */
-export async function hotCopy(
-  world: World,
-  from: NodeName,
-  signal?: AbortSignal,
-  anyEpoch = false,
-): Promise<AsyncIterable<Uint8Array>> {
-  const host = await world.hosts.host(from)
-  const server = zookeeperOn(world, from)
-  const options = {
-    purpose: "copying ZooKeeper's files",
-    as: server,
-    args: [server.root],
-    idleWithin,
-    ...(signal && { signal }),
-  }
-  return host.stream(inDataFolders(server, `anyEpoch=${anyEpoch ? 'yes' : ''}\n${zookeeperCopyScript}`), options)
-}
-
 type Asked = Pick<ContentOf<'zookeeper-files'>, 'serverVersion' | 'fuzzEnd' | 'committed' | 'znodes'> & {
   readonly atRest?: true
 }
 
+interface Copying extends ChosenSource, ArchiveOptions {
+  readonly version?: string | undefined
+  readonly copyAgain: () => Promise<AsyncIterable<Uint8Array>>
+}
+
+/** Keeping a small copy in memory costs less than fetching it twice. */
+const smallCopyBytes = 16 * 1024 * 1024
+
 /** `ask` runs once the copy is known to be exact, and may refuse it. */
 function read(
+  world: World,
   stdout: AsyncIterable<Uint8Array>,
-  from: NodeName,
-  options: ArchiveOptions,
+  { from, marks, fuzzEnd, version, copyAgain }: Copying,
   ask: (exactAt: bigint, copy: ArchiveContents) => Promise<Asked>,
-) {
+): Source {
+  const maxKeptBytes = hasTreeDigest(version) === false ? 0 : smallCopyBytes
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
-    const of = await decodeZookeeperArchive(copy, options)
+    const of = await decodeAndCheckDigest(copy, { fuzzEnd, maxKeptBytes, copyAgain }).catch((error: unknown) => {
+      if (!(error instanceof WrongTreeError)) throw error
+      rejectSource(world, from)
+      throw new Failed(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
+    })
     const { exactAt, notes } = of
     if (exactAt === undefined)
       throw new Failed(`ZooKeeper's files of ${from} are not exact: ${notes.map(sayNote).join('; ')}`)
@@ -149,13 +146,11 @@ function read(
       transactions: of.records,
       notes: notes.map(sayNote),
       largestZnode: shownZnode(of.largest),
+      ...marks,
     }
   })
-  return { plain, content: result }
+  return { from, plain, content: result }
 }
-
-export const sayNote = ({ file, offset, expected, saw }: Note): string =>
-  `${file} at byte ${offset}: expected ${expected}, saw ${saw}`
 
 const committedWithin = 10_000
 

@@ -10,12 +10,15 @@ import type { Consistency } from '../../zookeeper/walk/consistency.ts'
 import { copyZnodes } from '../../zookeeper/walk/copy-znodes.ts'
 import { shownZnode } from './shown-znode.ts'
 import type { OpenSource } from './source.ts'
+import { chooseSource } from './zookeeper-source.ts'
 
-export const zookeeperZnodes: OpenSource = async (world, { from }, signal) => {
+export const zookeeperZnodes: OpenSource = async (world, object, signal) => {
+  const { from, marks } = await chooseSource(world, object, signal)
   const { version } = await serverState(world, from)
   const copy = await withPipe(world, pipe => copyZnodes(pipe, signal), { masters: [from], signal })
   const { claim, znodes, dataBytes, ephemerals, largest } = copy
   return {
+    from,
     plain: copy.bytes(),
     content: () => ({
       kind: 'zookeeper-znodes',
@@ -26,6 +29,7 @@ export const zookeeperZnodes: OpenSource = async (world, { from }, signal) => {
       ephemerals,
       largestZnode: shownZnode(largest),
       ...claimed(claim),
+      ...marks,
     }),
   }
 }

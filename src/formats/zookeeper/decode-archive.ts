@@ -4,6 +4,7 @@ import { tarEntries } from '../tar.ts'
 import { checkSnapshot, plainSnapshot } from './check-snapshot.ts'
 import { dataFiles, higherZxid } from './choose-files.ts'
 import { DamagedFile, hex, type Note } from './damage.ts'
+import { DigestTrail, type DigestVerdict, digestOfNewTree } from './digest-trail.ts'
 import { ChainSoFar } from './follow-logs.ts'
 import { settledAfterOf } from './inspect.ts'
 import { applyTransaction } from './replay.ts'
@@ -32,6 +33,7 @@ export interface ArchiveContents {
   readonly exactAt: bigint | undefined
   /** Whether transactions are known to be missing behind `lastZxid`. */
   readonly broken: boolean
+  readonly digest: DigestVerdict
   readonly notes: readonly Note[]
 }
 
@@ -52,6 +54,7 @@ export async function decodeZookeeperArchive(
   const notes: Note[] = []
   let snapshot: { file: string; zxid: bigint; znodes: number; sizes: ZnodeSizes; latest: bigint } | undefined
   let chain: ChainSoFar | undefined
+  let trail: DigestTrail | undefined
   let young: Tree | undefined
   let znodesAtFuzzEnd: number | undefined
   for await (const entry of tarEntries(archive)) {
@@ -71,9 +74,12 @@ export async function decodeZookeeperArchive(
         const settledAfter = settledAfterOf(entry.header.mtime?.getTime(), whole)
         const tree = named.zxid === 0n && snapshot.latest === 0n ? newTree('3.4') : undefined
         young = tree
+        const own = seal.treeDigest === undefined ? undefined : { zxid: recorded, tree: seal.treeDigest }
+        trail = new DigestTrail(own ?? (latestSeen === 0n ? digestOfNewTree(named.zxid) : undefined))
         chain = new ChainSoFar({
           base: named.zxid,
           settledAfter,
+          onRecord: transaction => trail?.see(transaction),
           onTransaction(transaction) {
             sizes.apply(transaction.change)
             if (tree) applyTransaction(tree, transaction, '3.4')
@@ -119,6 +125,7 @@ export async function decodeZookeeperArchive(
     records: followed?.records ?? 0,
     exactAt: followed && followed.end !== 'broken' && !open && lastZxid >= end ? lastZxid : undefined,
     broken: followed?.end === 'broken',
+    digest: trail?.verdict ?? 'none',
     notes,
   }
 }

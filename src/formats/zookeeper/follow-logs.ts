@@ -34,6 +34,8 @@ export interface FollowOptions {
   /** In ms, by the leaders' clocks. */
   readonly settledAfter?: number | undefined
   readonly onTransaction?: (transaction: Transaction) => void
+  /** Also gets those up to the base. */
+  readonly onRecord?: (transaction: Transaction) => void
 }
 
 /** `logs` as `neededLogs` returns them. Stops at the first gap. */
@@ -52,6 +54,7 @@ export class ChainSoFar {
   readonly #upTo: bigint | undefined
   readonly #settledAfter: number
   readonly #onTransaction: ((transaction: Transaction) => void) | undefined
+  readonly #onRecord: FollowOptions['onRecord']
   readonly #notes: Note[] = []
   readonly #recent = new RecentTransactions()
   #last: bigint
@@ -64,12 +67,13 @@ export class ChainSoFar {
   broken = false
   finished = false
 
-  constructor({ base, upTo, settledAfter, onTransaction }: Omit<FollowOptions, 'logs' | 'open'>) {
+  constructor({ base, upTo, settledAfter, onTransaction, onRecord }: Omit<FollowOptions, 'logs' | 'open'>) {
     this.#base = base
     this.#last = base
     this.#upTo = upTo
     this.#settledAfter = settledAfter ?? Number.POSITIVE_INFINITY
     this.#onTransaction = onTransaction
+    this.#onRecord = onRecord
   }
 
   async read(log: LogFile, bytes: AsyncIterable<Uint8Array>): Promise<void> {
@@ -129,6 +133,7 @@ export class ChainSoFar {
     this.#seen = zxid
     this.#recent.add(transaction)
     this.#since35 ||= transaction.since35
+    this.#onRecord?.(transaction)
     if (zxid <= this.#base) return
     this.#first ??= zxid
     this.#last = zxid

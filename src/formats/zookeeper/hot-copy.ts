@@ -12,7 +12,7 @@ export const STAGING_PREFIX = '.dcosctl-hot-copy.'
 export const SNAPSHOT_LINKED = 'dcosctl-hot-copy: linked'
 
 /** The scripts take ROOT as `$1`. Unless these variables say otherwise, the data lies below it as in a backup. */
-const FOLDERS = shell`root=$1
+export const FOLDERS = shell`root=$1
 snapshots=$\{dataDir:-$root/snapshot}/version-2
 logs=$\{dataLogDir:-$root/transactions}/version-2
 logRoot=$\{logRoot:-$root}

@@ -66,7 +66,7 @@ export async function inspect(files: DataFiles, options: InspectOptions = {}): P
       noted = noted.add(key)
     }
   }
-  for await (const base of bases(files, snapshots, logs, options, note)) {
+  for await (const base of listBases(files, snapshots, logs, options, note)) {
     const upTo = options.upTo
     if (upTo !== undefined && base.zxid > upTo) continue
     const needed = neededLogs(logs, base.zxid)
@@ -136,13 +136,13 @@ export async function checkNamedSnapshot(
 }
 
 /** Newest first. Damaged snapshots are noted and left out. */
-async function* bases(
+export async function* listBases(
   files: DataFiles,
   snapshots: readonly SnapshotName[],
   logs: readonly LogFile[],
   options: InspectOptions,
   note: (notes: readonly Note[]) => void,
-): AsyncGenerator<Base> {
+): AsyncGenerator<Base, undefined> {
   let newest = true
   for (const [index, snapshot] of [...snapshots.entries()].reverse()) {
     let whole: CheckedSnapshot
@@ -173,6 +173,7 @@ async function* bases(
       since36: false,
     }
   }
+  return undefined
 }
 
 /** Why the tree would not be the state at the end of the logs. */

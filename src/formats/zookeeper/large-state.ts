@@ -119,20 +119,30 @@ export class DataTree {
    * @throws DamagedFile, also if no server can have had this state
    */
   async build(touched: Touched, logs: readonly LogFile[], last: bigint): Promise<void> {
-    await this.#load(touched)
     let digest: Transaction['digest'] = null
-    await followLogs({
-      base: this.#base.zxid,
-      logs,
-      open: this.#files.open,
-      upTo: last,
-      onTransaction: transaction => {
-        applyTransaction(this.tree, transaction, this.rules)
-        digest = transaction.digest ?? digest
-      },
-    })
-    await this.#settleQuotas()
+    await this.buildUnproven(touched, apply =>
+      followLogs({
+        base: this.#base.zxid,
+        logs,
+        open: this.#files.open,
+        upTo: last,
+        onTransaction: transaction => {
+          apply(transaction)
+          digest = transaction.digest ?? digest
+        },
+      }),
+    )
     this.#refuseDoubtful(digest, last)
+  }
+
+  /** Builds whatever the transactions of `replay` make of the snapshot. @throws DamagedFile */
+  async buildUnproven(
+    touched: Touched,
+    replay: (apply: (transaction: Transaction) => void) => Promise<unknown>,
+  ): Promise<void> {
+    await this.#load(touched)
+    await replay(transaction => applyTransaction(this.tree, transaction, this.rules))
+    await this.#settleQuotas()
   }
 
   async #load(touched: Touched): Promise<void> {

@@ -7,6 +7,7 @@ import { ByteWindow } from './byte-window.ts'
 import { DamagedFile, hex } from './damage.ts'
 import { type ByteString, JuteReader } from './jute.ts'
 import { SnapshotZnode, STAT_BYTES } from './snapshot-znode.ts'
+import { knownDigest } from './tree-digest.ts'
 
 export const SNAPSHOT_MAGIC = 0x5a4b534e // "ZKSN"
 export const FORMAT_VERSION = 2
@@ -25,6 +26,8 @@ export interface SnapshotSeal {
   readonly znodes: number
   /** 3.6+: the last transaction applied when the digest was taken; 0 = unknown. */
   readonly digestZxid: bigint | null
+  /** Of the member's own tree at that zxid, if it is known. */
+  readonly treeDigest?: bigint
 }
 
 export type SnapshotPart =
@@ -133,11 +136,11 @@ async function someZnodes(window: ByteWindow): Promise<{ znodes: SnapshotZnode[]
 
 async function seals(window: ByteWindow, znodes: number): Promise<SnapshotSeal> {
   await seal(window, 'the first seal')
-  let digestZxid: bigint | null = null
+  let digest: Omit<SnapshotSeal, 'znodes'> = { digestZxid: null }
   // The length tells what follows: a digest has 33 bytes (version 2), the last zxid 21, both 54.
   await window.fill(22)
   if (window.available > 21) {
-    digestZxid = await digestSection(window)
+    digest = await digestSection(window)
     await seal(window, 'the seal of the digest')
     await window.fill(1)
   }
@@ -147,21 +150,21 @@ async function seals(window: ByteWindow, znodes: number): Promise<SnapshotSeal> 
     await seal(window, 'the seal of the last processed zxid')
   }
   if (await window.fill(1)) throw new DamagedFile(window.position, 'the end of the file', 'more bytes')
-  return { znodes, digestZxid }
+  return { znodes, ...digest }
 }
 
-/** Returns its zxid. */
-async function digestSection(window: ByteWindow): Promise<bigint> {
+async function digestSection(window: ByteWindow): Promise<Omit<SnapshotSeal, 'znodes'>> {
   const jute = await reader(window, 12, 'a digest')
-  const zxid = jute.unsignedLong()
+  const digestZxid = jute.unsignedLong()
   const version = jute.int()
   window.take(12)
-  if (version < 2) await string(window, 'a digest as text')
-  else {
-    await want(window, 8, 'a digest')
-    window.take(8)
+  if (version < 2) {
+    await string(window, 'a digest as text')
+    return { digestZxid }
   }
-  return zxid
+  const treeDigest = (await reader(window, 8, 'a digest')).unsignedLong()
+  window.take(8)
+  return digestZxid > 0n && knownDigest(version) ? { digestZxid, treeDigest } : { digestZxid }
 }
 
 /** Adler-32 of every byte before, as a long, and the string "/". */

@@ -10,6 +10,10 @@ import type { Tree } from './tree.ts'
 const DIGEST_VERSION = 2
 export const knownDigest = (version: number): boolean => version === DIGEST_VERSION
 
+/** Undefined if the server's version is. */
+export const hasTreeDigest = (serverVersion: string | undefined): boolean | undefined =>
+  serverVersion === undefined ? undefined : !/^3\.[0-5]\./.test(serverVersion)
+
 const NOT_COVERED = Buffer.from('/zookeeper/')
 /** Sums below this are exact. */
 const LARGE = 2 ** 52

@@ -10,6 +10,7 @@ import { hostChecks, mastersClose } from './hosts.ts'
 import { marathonChecks } from './marathon.ts'
 import { frameworksConnected, mastersStay, mesosQuorum, numberOfMasters, overlayRecovered } from './masters.ts'
 import { mesosAgents } from './mesos-agents.ts'
+import { sameDataCheck, sameTreesCheck } from './same-data.ts'
 import { securityChecks } from './security.ts'
 import { trends } from './trends.ts'
 import { upkeep } from './upkeep.ts'
@@ -17,6 +18,8 @@ import { znodeSize, zookeeperInSync, zookeeperLoad } from './zookeeper-load.ts'
 
 export const healthChecks: readonly HealthCheck[] = [
   ...basicChecks,
+  sameDataCheck,
+  sameTreesCheck,
   numberOfMasters,
   hostsAnswer,
   stepsRun,
@@ -40,4 +43,4 @@ export const healthChecks: readonly HealthCheck[] = [
 const ofAnyBackup = backupChecks.filter(({ id }) => !['backup-complete', 'replicated-logs-whole'].includes(id))
 
 export const checksFor = (kind: ClusterFile['kind']): readonly HealthCheck[] =>
-  kind === 'zookeeper' ? [...ensembleChecks, znodeSize, ...ofAnyBackup] : healthChecks
+  kind === 'zookeeper' ? [...ensembleChecks, sameDataCheck, sameTreesCheck, znodeSize, ...ofAnyBackup] : healthChecks

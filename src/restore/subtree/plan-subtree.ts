@@ -4,12 +4,14 @@ import { restoreSubtreePlan } from '../../../runbooks/restore-subtree.ts'
 import { openSource } from '../../backup/open-source.ts'
 import { type Pinned, pinned } from '../../backup/pinned-object.ts'
 import { because, refused, wrongUsage } from '../../base/errors.ts'
+import { disagree, formatDisagreement, type MemberComparison } from '../../cluster/member-comparison.ts'
 import { patienceOf } from '../../config/time-limits.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import type { BackupSource, Subtree } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { Manifest, ObjectOf } from '../../store/manifest.ts'
+import { compareMembers } from '../../survey/compare-members.ts'
 import { withPipe } from '../../survey/zookeeper-pipe.ts'
 import { oldestServer } from '../../survey/zookeeper-server.ts'
 import { isEnsemble } from '../../world/kind.ts'
@@ -46,7 +48,8 @@ export async function planSubtree(world: World, backup: Manifest, options: Resto
       `see what it holds:  dcosctl backup show ${backup.backup}`,
     )
   }
-  const version = await oldestServer(world)
+  // From here on, connections avoid an odd member.
+  const [version, compared] = await Promise.all([oldestServer(world), compareMembers(world, masterNames(world))])
   const everything = mergeRuleOf({ ...unread, removesUpTo: hex((1n << 63n) - 1n) })
   const { difference, upTo } = await withPipe(world, pipe => compare(pipe, wanted, everything))
   const subtree: Subtree = { ...unread, at, removesUpTo: hex(upTo) }
@@ -64,11 +67,14 @@ export async function planSubtree(world: World, backup: Manifest, options: Resto
   return restoreSubtreePlan(
     { cluster: { name: cluster.name, id: cluster.id }, masters: masterNames(world) },
     subtree,
-    preview,
+    disagree(compared) ? [formatDisagreementNote(compared), ...preview] : preview,
     accepted,
     patienceOf(world.file).cluster,
   )
 }
+
+const formatDisagreementNote = (compared: MemberComparison): string =>
+  `ZooKeeper's members disagree: ${formatDisagreement(compared)}. This plan compares with ${compared.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
 
 /** The mistakes that people make, of those that apache/zookeeper PathUtils.validatePath refuses. */
 function wellFormed(flag: string, path: string): string {

@@ -25,11 +25,15 @@ export function sayDataInPlace(state: RunState): string | undefined {
   if (plan.runbook === 'empty-replicated-log') {
     return `The old logs are in ${kept}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
   }
-  if (plan.runbook === 'rebuild-zookeeper') {
+  if (plan.runbook === 'rebuild-zookeeper' || plan.runbook === 'rebuild-member') {
+    const [others, folder] =
+      plan.runbook === 'rebuild-member'
+        ? ['members', `${basename(swapFolderOf(what, run))}/old, in dataDir and dataLogDir`]
+        : ['masters', kept]
     const node = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
     const copies = state.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
     return [
-      `ZooKeeper on ${node} ${copies} from the other masters. The old data is in ${kept} on ${node}.`,
+      `ZooKeeper on ${node} ${copies} from the other ${others}. The old data is in ${folder} on ${node}.`,
       'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
     ].join('\n')
   }

@@ -12,6 +12,7 @@ import { oldestServer } from '../../survey/zookeeper-server.ts'
 import type { World } from '../../world/world.ts'
 import { isOfOtherMembers } from '../other-members.ts'
 import { hasContainers } from '../subtree/changes.ts'
+import { sayStandInUnit } from './members-ready.ts'
 import type { RestoreTarget } from './target.ts'
 
 /** @throws DcosctlError REFUSED if a member is another machine, or could not load the data; NodeError */
@@ -43,8 +44,7 @@ export async function intoEnsemble(
       'All clients lose their sessions. Those that remember what they read, such as Kafka and Solr, should be stopped before, and started again afterwards.',
       !isSame &&
         'Members that are only in the backup are not touched. Stop them and their nightly backups, and point the clients to the new ones.',
-      withoutUnit.length > 0 &&
-        `ZooKeeper on ${withoutUnit.join(', ')} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot. Don't start it by hand during the restore.`,
+      withoutUnit.length > 0 && sayStandInUnit(withoutUnit),
     ),
     runbook: options => restoreEnsemble({ ...options, withoutUnit, lay: { ...options.lay, config } }),
   }

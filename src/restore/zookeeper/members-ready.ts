@@ -54,6 +54,9 @@ async function obstacleOn(world: World, node: NodeName, room: number): Promise<s
   return 'ZooKeeper is stopped and has no unit; add to this member in the cluster file:  start: /PATH/zkServer.sh start-foreground'
 }
 
+export const sayStandInUnit = (members: readonly NodeName[]): string =>
+  `ZooKeeper on ${members.join(', ')} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot. Don't start it by hand during the restore.`
+
 export const giveZookeeperUnit: Does<'give-zookeeper-unit'> = {
   // The unit of an earlier restore may start an earlier version.
   look: async () => 'absent',

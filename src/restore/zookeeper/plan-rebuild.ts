@@ -1,20 +1,28 @@
-// Plans to rebuild ZooKeeper on one master from the others.
+// Plans to rebuild ZooKeeper on one master or member from the others.
 
-import { rebuildZookeeper } from '../../../runbooks/rebuild-zookeeper.ts'
+import { rebuildMember, rebuildZookeeper } from '../../../runbooks/rebuild-zookeeper.ts'
 import { refused } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
-import type { Member } from '../../cluster/zookeeper-members.ts'
+import { findDisagreementWithout } from '../../checks/members-agree.ts'
+import { adviseOnDisagreement, disagree, formatDisagreement } from '../../cluster/member-comparison.ts'
+import { compareNames } from '../../cluster/ranks.ts'
+import { type Member, majorityOf } from '../../cluster/zookeeper-members.ts'
 import { sayDuration } from '../../config/duration.ts'
 import { patienceOf } from '../../config/time-limits.ts'
 import { zookeeperData } from '../../dcos/service-data.ts'
+import { upkeepOf } from '../../ensemble/upkeep.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { NodeName } from '../../plan/types.ts'
+import { notes } from '../../plan/words.ts'
+import { compareMembers } from '../../survey/compare-members.ts'
 import { askNode } from '../../survey/node.ts'
 import { zookeeperMembers } from '../../survey/zookeeper-members.ts'
 import { serverCounters } from '../../survey/zookeeper-server.ts'
+import { isEnsemble, listVoters, memberNamed, nodeWord, zookeeperOn } from '../../world/kind.ts'
 import { masterNames, type World } from '../../world/world.ts'
 import type { RestoreOptions } from '../options.ts'
 import { readyForSwap } from '../swap/ready-for-swap.ts'
+import { membersReady, sayStandInUnit } from './members-ready.ts'
 import { acceptUnhealthyMaster, whoCanFill, wholeRestore } from './who-can-fill.ts'
 
 /** @throws DcosctlError REFUSED if the others can't fill it, or its disk is too full */
@@ -23,30 +31,61 @@ export async function planRebuiltZookeeper(
   node: NodeName,
   accepted: RestoreOptions['accepted'],
 ): Promise<DcosPlan> {
-  if (masterNames(world).length === 1)
-    throw refused(`${node} is the only master, so nobody has a copy of its data.`, `restore a backup:  ${wholeRestore}`)
+  refuseUnlessSpare(world, node)
   const members = await settledMembers(world)
   const isAccepted = accepted.some(({ what }) => what === acceptUnhealthyMaster)
-  const others = whoCanFill(node, members, isAccepted)
-  const room = await roomFor(world, members)
-  const version = await versionWithRoom(world, node, room)
+  const others = whoCanFill(world, node, members, isAccepted)
+  const difference = await describeDifference(world, node, others)
+  const leader = members.find(({ stands }) => stands === 'leads')?.name
+  const room = await roomFor(world, leader)
   const patience = patienceOf(world.file)
-  const leads = members.some(({ name, stands }) => name === node && stands === 'leads')
-  return rebuildZookeeper({
+  const word = nodeWord(world)
+  const hasNoUnit = isEnsemble(world) && memberNamed(world, node).unit === undefined
+  const options = {
     cluster: world.file.cluster,
     node,
     others,
-    version,
     room,
     accepted,
     patience,
-    notes: [
-      `ZooKeeper on ${node} starts with no data and copies everything from the other masters. No backup is needed, and nothing is lost.`,
-      `ZooKeeper keeps running on ${others.join(' and ')}.${leads ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other master may go down.`,
+    notes: notes(
+      `ZooKeeper on ${node} starts with no data and copies everything from the other ${word}s. No backup is needed${difference ? '' : ', and nothing is lost'}.`,
+      difference !== undefined && `Now ${difference}. What only ${node} has is lost.`,
+      `ZooKeeper keeps running on ${others.join(' and ')}.${leader === node ? ` ${node} leads now, so they elect a new leader first.` : ''} Until ${node} has caught up, no other ${word} may go down.`,
       `If dcosctl dies before the switch, ${node} starts again with its old data after ${sayDuration(patience.master.within)}.`,
-      `The old data is kept on ${node}, in ${zookeeperData.root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
-    ],
-  })
+      hasNoUnit && sayStandInUnit([node]),
+      `The old data is kept on ${node}, in ${zookeeperOn(world, node).root}/.dcosctl-restore-RUN/old. Delete it once the cluster is healthy. Never put it back.`,
+    ),
+  }
+  if (!isEnsemble(world)) return rebuildZookeeper({ ...options, version: await versionWithRoom(world, node, room) })
+  const ready = await membersReady({ ask: 'members-ready', members: [node], room }, world, AbortSignal.timeout(60_000))
+  if (!ready.well) throw refused(`ZooKeeper on ${node} can't be rebuilt: ${ready.saw}.`, 'see more:  dcosctl check')
+  return rebuildMember({ ...options, hasNoUnit })
+}
+
+function refuseUnlessSpare(world: World, node: NodeName): void {
+  const restore = `restore a backup:  ${wholeRestore}`
+  if (masterNames(world).length === 1)
+    throw refused(`${node} is the only ${nodeWord(world)}, so nobody has a copy of its data.`, restore)
+  const voters = listVoters(world)
+  if (voters.filter(name => name !== node).length < majorityOf(voters.length))
+    throw refused(`ZooKeeper on ${node} can't be rebuilt: without it, the others have no quorum.`, restore)
+}
+
+/** Returns how the node differs from the others. @throws DcosctlError REFUSED if it is the wrong one to rebuild */
+async function describeDifference(
+  world: World,
+  node: NodeName,
+  others: readonly NodeName[],
+): Promise<string | undefined> {
+  const obstacle = await findDisagreementWithout(world, node, others, 'rebuild')
+  if (obstacle)
+    throw refused(
+      `ZooKeeper on ${node} can't be rebuilt while the others disagree: ${formatDisagreement(obstacle)}.`,
+      adviseOnDisagreement(obstacle, obstacle.leader),
+    )
+  const compared = await compareMembers(world, [...others, node].toSorted(compareNames))
+  return disagree(compared) ? formatDisagreement(compared) : undefined
 }
 
 /** Seconds that a follower has to catch up before it counts as behind. */
@@ -65,12 +104,18 @@ const emptyLog = 65_536
 const perZnode = 100
 
 /** KiB for a log and two snapshots. A power of two, so that a saved plan still fits tomorrow. */
-async function roomFor(world: World, members: readonly Member[]): Promise<number> {
-  const leader = members.find(({ stands }) => stands === 'leads')
-  const counters = leader && (await serverCounters(world, leader.name))
-  const counted = (name: string) => Number(counters?.get(name) ?? 0)
-  const data = counted('zk_approximate_data_size') + counted('zk_znode_count') * perZnode
-  return 2 ** Math.ceil(Math.log2(emptyLog + (2 * data) / 1024))
+async function roomFor(world: World, leader: NodeName | undefined): Promise<number> {
+  const bytes = leader === undefined ? 0 : await estimateSnapshotBytes(world, leader)
+  return 2 ** Math.ceil(Math.log2(emptyLog + (2 * bytes) / 1024))
+}
+
+async function estimateSnapshotBytes(world: World, leader: NodeName): Promise<number> {
+  // An ensemble may refuse `mntr`.
+  if (isEnsemble(world))
+    return (await upkeepOf(await world.hosts.host(leader), memberNamed(world, leader))).snapshotBytes || 0
+  const counters = await serverCounters(world, leader)
+  const counted = (name: string) => Number(counters.get(name) ?? 0)
+  return counted('zk_approximate_data_size') + counted('zk_znode_count') * perZnode
 }
 
 /**

@@ -3,6 +3,7 @@
 import { openSource } from '../../backup/open-source.ts'
 import { pinned } from '../../backup/pinned-object.ts'
 import { refused } from '../../base/errors.ts'
+import { mapParallel } from '../../base/parallel.ts'
 import { patienceOf } from '../../config/time-limits.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import type { DataFiles } from '../../formats/zookeeper/data-files.ts'
@@ -14,7 +15,7 @@ import { isEnsemble, nodeWord } from '../../world/kind.ts'
 import { masterNames } from '../../world/world.ts'
 import { type Planner, refuseOptions } from '../options.ts'
 import { versionsOf } from '../versions.ts'
-import { currentTree } from './current-tree.ts'
+import { readCurrentTrees } from './current-tree.ts'
 import { differencesTo } from './differences.ts'
 import { intoDcos } from './into-dcos.ts'
 import { intoEnsemble } from './into-ensemble.ts'
@@ -34,10 +35,13 @@ export const planZookeeper: Planner = async (world, backup, options) => {
   const at = await stateAt(files, options.at, object.content)
   const proven = await prove(files, at, source)
   const masters = masterNames(world)
-  const current = await currentTree(world)
+  const { trees, ...ofMembers } = await readCurrentTrees(world)
   const { leftOut, kib: room } = await measureImage(proven.state)
-  const isAlive = 'state' in current
-  const marks = target.marks(isAlive ? current.serverVersion : undefined)
+  const marks = target.marks(trees[0]?.serverVersion)
+  const changes = await mapParallel(trees, 1, async ({ members, state }) => ({
+    members,
+    differences: await differencesTo(proven.state, state),
+  }))
   const patience = patienceOf(world.file)
   return target.runbook({
     cluster: world.file.cluster,
@@ -61,7 +65,8 @@ export const planZookeeper: Planner = async (world, backup, options) => {
       marks,
       node: nodeWord(world),
       consequences: target.notes,
-      differences: isAlive ? await differencesTo(proven.state, current.state) : current,
+      changes,
+      ...ofMembers,
       backAfter: patience.master.within,
     }),
   })

@@ -65,7 +65,7 @@ test.each([
 ])('the seals of %s are read', async (_, sections, digestZxid) => {
   const file = snapshotFile({ ...small, ...sections })
   const { seal } = await checkSnapshot(writtenOver(file, 3))
-  expect(seal).toEqual({ znodes: 0, digestZxid })
+  expect(seal).toEqual({ znodes: 0, digestZxid, ...(digestZxid && { treeDigest: 9n }) })
 })
 
 test.each(['gzip', 'snappy'] as const)(

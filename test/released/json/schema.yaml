@@ -1892,6 +1892,8 @@ check:
   .obstacles[].id: string
   .obstacles[].remedy: null | string
   .obstacles[].says: string
+  .onRequest: object
+  .onRequest.timeoutMs: number
   .overTime: boolean
   .ready: boolean
   .remedy: string

@@ -1,0 +1,68 @@
+// Chooses the member that ZooKeeper is copied from: one with the data of the majority.
+import {
+  adviseOnDisagreement,
+  disagree,
+  findOddMembers,
+  formatDisagreement,
+  sortByTrust,
+} from '../../cluster/member-comparison.ts'
+import { toStderr } from '../../output/terminal.ts'
+import type { PlannedObject } from '../../plan/actions.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { points, textColumns, wrap } from '../../plan/wrap.ts'
+import { type ComparedMembers, compareMemberCounts, compareMembersDeeply } from '../../survey/compare-members.ts'
+import { isKnownOdd } from '../../survey/odd-members.ts'
+import type { World } from '../../world/world.ts'
+
+export interface ChosenSource {
+  readonly from: NodeName
+  /** For the object's content in the manifest. */
+  readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[] }
+}
+
+interface EarlierTries {
+  /** Members whose files made a wrong tree. */
+  readonly rejected: Set<NodeName>
+  readonly warnings: Set<string>
+}
+
+const earlierTries = new WeakMap<World['hosts'], EarlierTries>()
+
+function getEarlierTries({ hosts }: World): EarlierTries {
+  const tries = earlierTries.get(hosts) ?? { rejected: new Set(), warnings: new Set() }
+  earlierTries.set(hosts, tries)
+  return tries
+}
+
+/** The next try prefers others, and first finds out whose tree is the right one. */
+export const rejectSource = (world: World, name: NodeName): void => void getEarlierTries(world).rejected.add(name)
+
+/** The plan may be days old, so the members are compared now. @param witnesses those to compare */
+export async function chooseSource(
+  world: World,
+  { from: planned, orElse = [] }: Pick<PlannedObject, 'from' | 'orElse'>,
+  signal: AbortSignal,
+  witnesses: readonly NodeName[] = [planned, ...orElse],
+): Promise<ChosenSource> {
+  if (witnesses.length < 2) return { from: planned, marks: {} }
+  const { rejected } = getEarlierTries(world)
+  // In the order of the cluster file, so that each try has the same words.
+  const names = world.file.masters.flatMap(({ name }) => (witnesses.includes(name) ? [name] : []))
+  const compared = await (rejected.size > 0 ? compareMembersDeeply : compareMemberCounts)(world, names, signal)
+  const from = sortByTrust([planned, ...orElse], compared).find(name => !rejected.has(name)) ?? planned
+  if (!disagree(compared)) return { from, marks: isKnownOdd(world, from) ? { noMajority: true } : {} }
+  warnOnce(world, compared)
+  const isOfMajority = compared.hasMajority && compared.groups[0]?.includes(from)
+  const oddMembers = [...findOddMembers(compared)]
+  return { from, marks: { ...(!isOfMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }) } }
+}
+
+/** Also at night: the backup is good, but somebody has to repair the member. */
+function warnOnce(world: World, compared: ComparedMembers): void {
+  const { warnings } = getEarlierTries(world)
+  const advice = adviseOnDisagreement(compared, compared.leader)
+  if (warnings.has(advice)) return
+  warnings.add(advice)
+  const warning = wrap(`Warning: ZooKeeper's members disagree: ${formatDisagreement(compared)}.`, textColumns)
+  toStderr(`${[...warning, ...points([advice])].join('\n')}\n`)
+}

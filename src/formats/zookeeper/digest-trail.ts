@@ -1,0 +1,59 @@
+// Compares a member's own tree digest with that of its leaders, without building the tree.
+// Since 3.6 a snapshot ends with the digest of the member that wrote it, and each log record has that
+// of the leader (apache/zookeeper DataTree.serializeZxidDigest, PrepRequestProcessor.setTxnDigest).
+import { isNextZxid } from './choose-files.ts'
+import type { Transaction } from './transaction.ts'
+import { newTree } from './tree.ts'
+import { digestOfTree, knownDigest } from './tree-digest.ts'
+
+export interface DigestAt {
+  readonly zxid: bigint
+  readonly tree: bigint
+}
+
+export const digestOfNewTree = (zxid: bigint): DigestAt => ({ zxid, tree: digestOfTree(newTree('3.6')).sums[0] ?? 0n })
+
+export const digestAfter = ({ zxid, digest }: Transaction): DigestAt | undefined =>
+  digest && knownDigest(digest.version) ? { zxid, tree: digest.tree } : undefined
+
+/** Whether the leader had this tree too. Undefined if the transaction says nothing about it. */
+export function isLeadersDigest(own: DigestAt, transaction: Transaction): boolean | undefined {
+  const { zxid, change } = transaction
+  const keepsTree = change.kind === 'createSession' || (change.kind === 'closeSession' && change.paths?.length === 0)
+  const leaders = zxid === own.zxid || (keepsTree && isNextZxid(own.zxid, zxid)) ? digestAfter(transaction) : undefined
+  return leaders && leaders.tree === own.tree
+}
+
+/**
+ * `matches`: snapshot and logs make the tree that the last record describes. Otherwise only building
+ * the tree can tell: later writes may have replaced what `differs`. `none`: the logs have no digests.
+ */
+export type DigestVerdict = 'none' | 'matches' | 'differs' | 'unknown'
+
+/** Give it the records of logs without a gap, in order. */
+export class DigestTrail {
+  verdict: DigestVerdict = 'none'
+  #own: DigestAt | undefined
+
+  /** @param own the snapshot's, if it has one */
+  constructor(own: DigestAt | undefined) {
+    this.#own = own
+  }
+
+  see(transaction: Transaction): void {
+    const own = this.#own
+    const { zxid, change, digest } = transaction
+    if (this.verdict === 'none' && digest) this.verdict = 'unknown'
+    if (!own || zxid < own.zxid) return
+    // A new leader may have another tree, and the end of the last epoch may be lost unnoticed.
+    if (this.verdict === 'matches' && zxid !== own.zxid + 1n) this.verdict = 'unknown'
+    // The record of a failed request has no digest.
+    if (change.kind === 'error' && !digest && (zxid === own.zxid || isNextZxid(own.zxid, zxid))) {
+      this.#own = { zxid, tree: own.tree }
+      return
+    }
+    const isSame = this.verdict === 'matches' || isLeadersDigest(own, transaction)
+    this.#own = isSame ? digestAfter(transaction) : undefined
+    if (this.verdict !== 'none') this.verdict = this.#own ? 'matches' : isSame === false ? 'differs' : 'unknown'
+  }
+}

@@ -1,0 +1,116 @@
+// Looks for signs of lost transactions in the first and last bytes of a member's files.
+import { adler32 } from './adler32.ts'
+import { dataFiles, higherZxid, isNextZxid } from './choose-files.ts'
+import { DamagedFile, hex } from './damage.ts'
+import { type DigestAt, digestAfter, isLeadersDigest } from './digest-trail.ts'
+import { COMPLETE, FOLDERS, NAMED, shell } from './hot-copy.ts'
+import { decodeTransaction, type Transaction } from './transaction.ts'
+import { knownDigest } from './tree-digest.ts'
+
+const EDGE_BYTES = 16_384
+
+/**
+ * `sh -c SCRIPT edges ROOT` prints lines of `NAME BASE64`: the end of the newest snapshot, and for the
+ * log that has its zxid and all later ones the beginning and, unless it is the newest, the last records.
+ */
+export const fileEdgesScript = shell`set -eu
+LC_ALL=C
+export LC_ALL
+${FOLDERS}${NAMED}${COMPLETE}
+# Bisects between records and padding, which can be 64 MiB long.
+last_records() {
+  low=0 high=$(stat -c %s "$1")
+  while [ $((high - low)) -gt 8192 ]; do
+    at=$(((low + high) / 2))
+    case $(od -An -tx1 -j "$at" -N 2048 "$1") in *[1-9a-f]*) low=$at ;; *) high=$at ;; esac
+  done
+  tail -c +$((low > ${String(EDGE_BYTES)} ? low - ${String(EDGE_BYTES)} : 1)) "$1" | head -c ${String(2 * EDGE_BYTES)}
+}
+
+newest=
+for name in $(named "$snapshots" snapshot | cut -d' ' -f2 | tac); do
+  if complete "$snapshots/$name"; then newest=$name && break; fi
+done
+[ -n "$newest" ] || exit 0
+echo "$newest $(tail -c 64 "$snapshots/$newest" | base64 -w 0)"
+digits=$\{newest#*.}
+base=$((0x$\{digits%%.*}))
+needed=
+for name in $(named "$logs" log | cut -d' ' -f2); do
+  if [ $((0x$\{name#*.})) -le "$base" ]; then needed=$name; else needed="$needed $name"; fi
+done
+set -- $needed
+while [ $# -gt 0 ]; do
+  echo "$1 $(head -c ${String(EDGE_BYTES)} "$logs/$1" | base64 -w 0) $([ $# = 1 ] || last_records "$logs/$1" | base64 -w 0)"
+  shift
+done
+`
+
+/** Returns what suggests that the member's tree is not its leader's. It proves nothing: compare the trees. */
+export function findDoubtInEdges(output: string): string | undefined {
+  const edges = new Map(
+    output.split('\n').map(line => {
+      const [name = '', ...pieces] = line.split(' ')
+      return [name, pieces.map(piece => Buffer.from(piece, 'base64'))] as const
+    }),
+  )
+  const { snapshots, logs } = dataFiles([...edges.keys()])
+  const [snapshot] = snapshots
+  if (!snapshot) return undefined
+  const own = snapshot.compression === 'none' ? parseSnapshotEnd(edges.get(snapshot.file)?.[0]) : undefined
+  /** Undefined where the end of the log before could not be read. */
+  let reached: bigint | undefined = snapshot.zxid
+  let before: DigestAt | undefined
+  for (const { file, zxid } of logs) {
+    const [head = [], tail = []] = (edges.get(file) ?? []).map(findRecords)
+    if (reached !== undefined && zxid > reached && !isNextZxid(reached, zxid))
+      return `its logs lack the transactions between ${hex(reached)} and ${hex(zxid)}`
+    if (own && [...head, ...tail].some(record => isLeadersDigest(own, record) === false))
+      return `its tree digest at ${hex(own.zxid)} is not the leader's`
+    if (before && before.zxid > snapshot.zxid && head[0] && isLeadersDigest(before, head[0]) === false)
+      return `the tree digest in its logs changes without a write at ${hex(zxid)}`
+    const last = tail.at(-1)
+    reached = last && higherZxid(last.zxid, snapshot.zxid)
+    before = last && digestAfter(last)
+  }
+  return undefined
+}
+
+const SEAL_END = Buffer.from('000000012f', 'hex')
+/** Zxid, version and digest, then a checksum and its end. */
+const DIGEST_SECTION_BYTES = 33
+/** Since 3.9 the last zxid follows, with its own seal. */
+const ZXID_SECTION_BYTES = 21
+
+function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): DigestAt | undefined {
+  for (const behind of [0, ZXID_SECTION_BYTES]) {
+    const at = bytes.length - behind - DIGEST_SECTION_BYTES
+    if (at < SEAL_END.length || !bytes.subarray(at - SEAL_END.length, at).equals(SEAL_END)) continue
+    const zxid = bytes.readBigUInt64BE(at)
+    if (zxid > 0n && knownDigest(bytes.readInt32BE(at + 8))) return { zxid, tree: bytes.readBigUInt64BE(at + 12) }
+  }
+  return undefined
+}
+
+/** Checksum and length. */
+const FRAME_BYTES = 12
+/** A record has at least its TxnHeader. */
+const SMALLEST_BODY = 32
+
+/** Returns the whole records in a piece of a log that may begin and end anywhere. */
+function findRecords(bytes: Buffer): readonly Transaction[] {
+  const records: Transaction[] = []
+  for (let at = 0; at + FRAME_BYTES < bytes.length; at++) {
+    const start = at + FRAME_BYTES
+    const end = start + bytes.readUInt32BE(at + 8)
+    if (end < start + SMALLEST_BODY || bytes[end] !== 0x42 || bytes.readUInt32BE(at) !== 0) continue
+    if (bytes.readUInt32BE(at + 4) !== adler32(bytes, start, end)) continue
+    try {
+      records.push(decodeTransaction(bytes, start, end, 0))
+      at = end
+    } catch (error) {
+      if (!(error instanceof DamagedFile)) throw error
+    }
+  }
+  return records
+}

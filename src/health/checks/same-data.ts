@@ -1,0 +1,64 @@
+// Checks that all members of ZooKeeper have the same data.
+import { listAll } from '../../cluster/list-some.ts'
+import {
+  adviseOnDisagreement,
+  deepCheckId,
+  disagree,
+  formatDisagreement,
+  formatNotCompared,
+} from '../../cluster/member-comparison.ts'
+import { type ComparedMembers, compareMembers, compareMembersDeeply } from '../../survey/compare-members.ts'
+import type { Finding, HealthCheck } from '../health-check.ts'
+
+const usual = {
+  category: 'zookeeper',
+  severity: 'error',
+  source: 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html (digest.enabled)',
+} as const
+
+const wanted = 'the same data on all members'
+
+export const sameDataCheck: HealthCheck = {
+  ...usual,
+  id: 'zookeeper-same-data',
+  title: 'ZooKeeper: all members have the same data',
+  isBasic: true,
+  why: `A member that has lost transactions serves other data, and passes it on if it comes to lead. This compares the numbers of znodes at the same zxid and, since ZooKeeper 3.6, the tree digests. ${deepCheckId} compares every znode.`,
+  async ask({ world, masters }) {
+    const compared = await compareMembers(world, masters)
+    const finding = toFinding(compared, 'no difference between')
+    if (!finding.unknown) return finding
+    const [agreeing = []] = compared.groups
+    const silent = masters.filter(name => !compared.serving.some(member => member.name === name))
+    if (compared.notCompared.length > silent.length)
+      return { ...finding, severity: 'note', remedy: `compare every znode:  dcosctl check ${deepCheckId}` }
+    // Other checks say why they don't answer.
+    const missing = `no answer from ${listAll(silent)}`
+    return agreeing.length > 1
+      ? { well: true, saw: `no difference between ${listAll(agreeing)}; ${missing}`, wanted }
+      : { ...finding, severity: 'note', saw: `can't tell: ${missing}` }
+  },
+}
+
+export const sameTreesCheck: HealthCheck = {
+  ...usual,
+  id: deepCheckId,
+  title: 'ZooKeeper: all members have the same znodes',
+  onRequest: { timeoutMs: 3_600_000 },
+  why: "Numbers of znodes don't show a lost change of data or of an ACL. This copies the files of every member, and compares each znode at one zxid. It runs only if you name it.",
+  ask: async ({ world, masters }) =>
+    toFinding(await compareMembersDeeply(world, masters), 'every znode is the same on'),
+}
+
+function toFinding(compared: ComparedMembers, agreement: string): Finding {
+  if (disagree(compared))
+    return {
+      well: false,
+      saw: formatDisagreement(compared),
+      wanted,
+      remedy: adviseOnDisagreement(compared, compared.leader),
+    }
+  if (compared.notCompared.length > 0) return { well: false, unknown: true, saw: formatNotCompared(compared), wanted }
+  const [all = []] = compared.groups
+  return { well: true, saw: all.length > 1 ? `${agreement} ${listAll(all)}` : 'there is one server', wanted }
+}

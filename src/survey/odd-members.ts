@@ -1,0 +1,17 @@
+// Remembers which ZooKeeper members this process has found to differ from the majority.
+import { findOddMembers, type MemberComparison } from '../cluster/member-comparison.ts'
+import type { NodeName } from '../plan/types.ts'
+import type { World } from '../world/world.ts'
+
+const oddMembers = new WeakMap<World['hosts'], ReadonlySet<NodeName>>()
+
+export const isKnownOdd = ({ hosts }: Pick<World, 'hosts'>, name: NodeName): boolean =>
+  oddMembers.get(hosts)?.has(name) === true
+
+/** A member stays odd until it is seen with the majority. */
+export function rememberOddMembers<C extends MemberComparison>({ hosts }: Pick<World, 'hosts'>, comparison: C): C {
+  const majority = (comparison.hasMajority && comparison.groups[0]) || []
+  const still = [...(oddMembers.get(hosts) ?? [])].filter(name => !majority.includes(name))
+  oddMembers.set(hosts, new Set([...still, ...findOddMembers(comparison)]))
+  return comparison
+}
