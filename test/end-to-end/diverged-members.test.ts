@@ -114,8 +114,8 @@ describe.for(['3.4.14', '3.8.6'] as const)('%s', unless(labUnavailable({ s3: fal
     await ensemble.start([third])
     await ensemble.untilServing()
 
-    expect(newestContent()).toMatchObject({ from: others()[0], noMajority: true })
-    expect.soft(ended).toMatchObject(failsWith('no majority agrees'))
+    expect(newestContent(), ended.text).toMatchObject({ from: others()[0], noMajority: true })
+    expect(ended).toMatchObject(failsWith('no majority agrees'))
   })
 
   test('a healthy member is not rebuilt, and the odd one is', async () => {

@@ -217,6 +217,14 @@ describe('a backup', () => {
     expect((await take(fake)).content).toMatchObject({ from: 'm1', noMajority: true })
   })
 
+  test('without a majority takes its lock on the member with most znodes', async () => {
+    const { world } = withCounts(8, 28, 9)
+
+    await planOfWay(world, { store: '/backups', encryption: 'none' }, {}, 'ana')
+
+    expect((await sessionOptions(world)).dial[0]?.name).toBe('m2')
+  })
+
   test('is not made of a copy with a wrong digest, and a verification finds an older one that was', async () => {
     const { fake } = clusterWithFiles('3.8.0', filesOf38(), filesWithOtherData(), filesOf38())
 
