@@ -7,10 +7,10 @@ import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
 export default class BackupPrune extends BaseCommand {
   static override summary = 'Delete the backups that your retention rules no longer keep.'
   static override description =
-    `The rules are under \`retention\` in the cluster file. The newest verified backup is always kept. Damaged backups and those of other clusters are left alone. Leftovers of interrupted backups are deleted after a day.
+    `The rules are under \`retention\` in the cluster file. The last way back is always kept, and read back before anything is deleted. Damaged backups and those of other clusters are left alone. Leftovers of interrupted backups are deleted after a day.
 Pruning needs only the store, so it also works while the cluster is down. Without a terminal, as in cron, only failures are printed.
 
-${exitList({ FAILED: 'pruning did not finish; run it again to continue' })}`
+${exitList({ CHECK_FAILED: 'a backup failed its read-back; older ones were kept', FAILED: 'pruning did not finish; run it again to continue' })}`
   static override examples = [
     { description: 'Show which backups would be deleted, and why:', command: '<%= config.bin %> backup prune --plan' },
     '<%= config.bin %> backup prune',

@@ -70,6 +70,6 @@ export async function appsFrom(
   if (name === 'live') return liveMarathon(world)
   if (isPathOfApps(name)) return readAppFiles([name])
   const store = await world.store()
-  const backup = await readableBackup(store, world.file.cluster, name)
+  const backup = await readableBackup(world, name)
   return contentsOf(await rootOf(world, pinnedNamed(store.where, backup, 'marathon/groups.json', { identity })))
 }

@@ -1,19 +1,20 @@
 // Finds the backup that a command is about: the named one, or the newest.
 import { DcosctlError } from '../base/errors.ts'
-import { type Cluster, newestFirst, readManifest } from '../store/backups.ts'
+import { type Cluster, readManifest } from '../store/backups.ts'
+import type { AssessedBackup, Catalog } from '../store/catalog.ts'
 import type { Manifest } from '../store/manifest.ts'
 import type { Store } from '../store/store.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
+import type { World } from '../world/world.ts'
 
-/** `latest`, or no name, means the newest. @throws DcosctlError CHECK_FAILED if there is none */
-export const chosenName = async (store: Store, cluster: Cluster, named: string | undefined): Promise<string> =>
-  named === undefined || named === 'latest' ? newestName(store, cluster) : named
+type WithStore = Pick<World, 'file' | 'signing' | 'store'>
 
-async function newestName(store: Store, cluster: Cluster): Promise<string> {
-  for await (const seen of newestFirst(store, cluster)) {
-    if (seen.is === 'whole') return seen.manifest.backup
-    if (seen.is === 'damaged' || seen.is === 'archived') return seen.backup
-  }
-  throw noBackup(store, cluster)
+/** `latest`, or no name, means the newest, good or not. @throws DcosctlError CHECK_FAILED if there is none */
+export async function chosenName(world: WithStore, named: string | undefined, listed?: Catalog): Promise<string> {
+  if (named !== undefined && named !== 'latest') return named
+  for await (const entry of (listed ?? (await catalogOf(world))).newestFirst())
+    if (entry.is !== 'foreign') return entry.backup
+  throw noBackup(await world.store(), world.file.cluster)
 }
 
 export const noBackup = (store: Store, cluster: Cluster): DcosctlError =>
@@ -23,18 +24,30 @@ export const noBackup = (store: Store, cluster: Cluster): DcosctlError =>
     next: ['take a backup:  dcosctl backup'],
   })
 
-/** @throws DcosctlError CHECK_FAILED if it is missing, damaged or from another cluster */
-export async function readableBackup(store: Store, cluster: Cluster, named: string | undefined): Promise<Manifest> {
-  const backup = await chosenName(store, cluster, named)
+/** Does not list the store for a backup that is named. @throws DcosctlError CHECK_FAILED if it is missing, damaged or from another cluster */
+export async function readableBackup(world: WithStore, named: string | undefined): Promise<Manifest> {
+  const [store, { cluster }] = [await world.store(), world.file]
+  const backup = await chosenName(world, named)
   const seen = await readManifest(store, cluster.name, backup)
-  const refuse = (what: string) =>
-    new DcosctlError('CHECK_FAILED', {
-      what,
-      state: `Nothing was changed in ${store.where}.`,
-      next: ['see all backups:  dcosctl backup list'],
-    })
-  if (!('manifest' in seen)) throw refuse(`${backup}: ${seen.problem}.`)
+  if (!('manifest' in seen)) throw unusable(store, `${backup}: ${seen.problem}.`)
   if (seen.manifest.cluster.id !== cluster.id)
-    throw refuse(`${backup} was taken from another cluster (${seen.manifest.cluster.id}).`)
+    throw unusable(store, `${backup} was taken from another cluster (${seen.manifest.cluster.id}).`)
   return seen.manifest
 }
+
+/** With all that the store knows about it. @throws as `readableBackup` */
+export async function assessedBackup(world: WithStore, named: string | undefined): Promise<AssessedBackup> {
+  const catalog = await catalogOf(world)
+  const backup = await chosenName(world, named, catalog)
+  const entry = await catalog.get(backup)
+  if (entry?.is === 'whole') return entry
+  await readableBackup(world, backup) // It says what is wrong.
+  throw unusable(await world.store(), `${backup}: the store does not list its manifest.`)
+}
+
+const unusable = (store: Store, what: string): DcosctlError =>
+  new DcosctlError('CHECK_FAILED', {
+    what,
+    state: `Nothing was changed in ${store.where}.`,
+    next: ['see all backups:  dcosctl backup list'],
+  })

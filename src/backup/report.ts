@@ -7,15 +7,14 @@ import { ageOf } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized } from '../output/one-line.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
+import type { Assessment } from '../store/assessment.ts'
+import type { AssessedBackup, Backups } from '../store/catalog.ts'
 import type { Content } from '../store/content.ts'
-import type { ExaminedBackup, ExaminedBackups } from '../store/evidence.ts'
+import { sayGaps } from '../store/gaps.ts'
 import type { Manifest } from '../store/manifest.ts'
-import { sayLost } from '../store/reliable.ts'
-import { type Signed, saySigned } from '../store/signed.ts'
+import { saySigned } from '../store/signed.ts'
 import type { SeenRecord } from '../store/verified.ts'
 import { highestOf } from '../store/verified-after.ts'
-import { sayGaps } from './gaps.ts'
-import { everyRestorable } from './restorable.ts'
 import { restoresCell, sayIncompleteLogs, sayLimits, sayRestorable } from './restorable-text.ts'
 
 /** How far it was verified when it was taken. */
@@ -37,36 +36,51 @@ const twoDays = 2 * 24 * 3600 * 1000
 
 const bytesOf = ({ objects }: Manifest): number => objects.reduce((sum, { bytes }) => sum + bytes, 0)
 
-/** `running`: the masters' DC/OS versions, empty if none answers. */
-export function backupTable(
-  { whole, examined, archived, damaged, foreign, leftovers }: ExaminedBackups,
-  running: readonly string[],
-  now: Date,
-): string {
-  const rows = examined.map(({ manifest, verified, hasArchivedObjects }) => [
-    manifest.backup,
-    ageOf(manifest.finished, now, 1),
-    sayBytes(bytesOf(manifest)),
-    restoresCell(manifest, running),
+/** The same fields in every command. */
+export const assessmentJson = ({ problem, damaged, restores, takenAt, misdated }: Assessment) => ({
+  restores,
+  isGood: problem === undefined,
+  problem: problem ? { kind: problem.kind, why: problem.why } : null,
+  damagedObjects: damaged,
+  takenAt: takenAt.toISOString(),
+  ...(misdated && { misdated }),
+})
+
+/** Damage and wrong clocks. Signatures have lines of their own. */
+function sayProblems({ backup, problem, misdated, finished }: Assessment): readonly string[] {
+  const lines = [
+    ...(problem?.kind === 'damaged' ? [`Damaged: ${backup}: ${problem.why}`] : []),
+    ...(misdated
+      ? [`Wrongly dated: ${backup}: a clock was wrong. The store received it at ${finished.slice(0, 16)}Z`]
+      : []),
+  ]
+  return lines.flatMap(line => wrap(withoutLineBreaks(line), textColumns, '  '))
+}
+
+export function backupTable({ assessed, archived, damaged, foreign, leftovers }: Backups, now: Date): string {
+  const rows = assessed.map(one => [
+    one.backup,
+    ageOf(one.finished, now, 1),
+    sayBytes(bytesOf(one.manifest)),
+    restoresCell(one),
     [
-      latestVerification(verified) ?? levelOf(manifest),
-      manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
-      ...(hasArchivedObjects ? ['archived'] : []),
+      one.lost.length > 0 ? 'DAMAGED' : (latestVerification(one.verified) ?? levelOf(one.manifest)),
+      one.manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
+      ...(one.hasArchivedObjects ? ['archived'] : []),
     ].join(', '),
   ])
   const lines =
     rows.length > 0
       ? [table(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)]
       : [archived.length > 0 ? 'No backup can be read.' : 'There are no backups.']
-  const newest = whole.at(-1)?.finished
+  const newest = assessed.at(-1)?.finished
   if (newest !== undefined && now.getTime() - Date.parse(newest) > twoDays)
     lines.push(`No backup for ${ageOf(newest, now, 1)}. See why:  dcosctl backup schedule show`)
-  lines.push(...whole.flatMap(sayGaps).flatMap(gap => wrap(gap, textColumns, '  ')))
-  lines.push(...limitLines(whole, running), ...signerLines(examined))
+  lines.push(...assessed.flatMap(({ manifest }) => sayGaps(manifest)).flatMap(gap => wrap(gap, textColumns, '  ')))
+  lines.push(...limitLines(assessed), ...signerLines(assessed))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
   for (const { backup, why } of damaged) lines.push(`Damaged: ${backup}: ${why}`)
-  for (const { backup, lost = [] } of examined)
-    if (lost.length > 0) lines.push(...wrap(`Damaged: ${backup}: ${sayLost(lost)}`, textColumns, '  '))
+  lines.push(...assessed.flatMap(sayProblems))
   for (const { backup, clusterId } of foreign) lines.push(`From another cluster: ${backup} (${clusterId})`)
   for (const { backup, lastWrite, bytes } of leftovers) {
     lines.push(
@@ -83,22 +97,20 @@ function sayRecipients({ objects }: Manifest): string {
 }
 
 /** Explains the `restores` column, once for each reason. */
-const limitLines = (backups: readonly Manifest[], running: readonly string[]): readonly string[] => [
+const limitLines = (backups: readonly AssessedBackup[]): readonly string[] => [
   ...new Set(
     backups.flatMap(backup => {
-      const cell = restoresCell(backup, running)
+      const cell = restoresCell(backup)
       return cell === 'all'
         ? []
-        : sayLimits(everyRestorable(backup, running)).map(limit =>
-            wrap(`${cell}: ${limit}`, textColumns, '  ').join('\n'),
-          )
+        : sayLimits(backup.restores).map(limit => wrap(`${cell}: ${limit}`, textColumns, '  ').join('\n'))
     }),
   ),
 ]
 
 /** One line for each signer; untrusted ones come with the names of their backups. */
-function signerLines(examined: readonly ExaminedBackup[]): readonly string[] {
-  const bySaying = Map.groupBy(examined, ({ signed }) => saySigned(signed))
+function signerLines(assessed: readonly AssessedBackup[]): readonly string[] {
+  const bySaying = Map.groupBy(assessed, ({ signed }) => saySigned(signed))
   return [...bySaying].map(([says, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
     const which = isTrusted ? counted(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
@@ -107,22 +119,23 @@ function signerLines(examined: readonly ExaminedBackup[]): readonly string[] {
   })
 }
 
-/** `running` as in `backupTable`. */
-export function backupText(
-  manifest: Manifest,
-  signed: Signed,
-  verified: SeenRecord | undefined,
-  running: readonly string[],
-): string {
+export function backupText(assessed: AssessedBackup): string {
+  const { manifest, signed, verified } = assessed
   const { backup, cluster, host, started, finished, encryption, objects, absent } = manifest
-  const rows = objects.map(({ name, bytes, plainBytes, level }) => [sayBytes(bytes), sayBytes(plainBytes), level, name])
+  const rows = objects.map(({ name, bytes, plainBytes, level }) => [
+    sayBytes(bytes),
+    sayBytes(plainBytes),
+    assessed.damaged.includes(name) ? 'DAMAGED' : level,
+    name,
+  ])
   const missing = absent.map(({ what, why }) => [what, why])
   return [
     `Backup ${backup} of ${cluster.name} (${cluster.id})`,
     `taken ${started} to ${finished} by ${host}, ${encryption === 'none' ? 'not encrypted' : sayRecipients(manifest)}`,
     saySigned(signed),
     ...[...objects.flatMap(({ content }) => facts(content)), ...verifiedLines(verified)].map(withoutLineBreaks),
-    ...sayRestorable(everyRestorable(manifest, running)),
+    ...sayProblems(assessed),
+    ...sayRestorable(assessed),
     ...sayIncompleteLogs(manifest),
     '',
     table(['stored', 'original', 'verified', 'object'], rows, [11, 11, 8], false),

@@ -2,23 +2,19 @@
 
 import { listAll } from '../cluster/list-some.ts'
 import { capitalized, oneLine } from '../output/one-line.ts'
+import type { Assessment, Evidence, Restores } from '../store/assessment.ts'
 import type { Manifest } from '../store/manifest.ts'
-import { gapsOf } from './gaps.ts'
 import {
-  type everyRestorable,
   incompleteLogs,
   membersIn,
   type Restorable,
   repairLogs,
-  restorable,
   restorableLogs,
   versionsIn,
   type What,
-} from './restorable.ts'
+} from '../store/restorable.ts'
 
-type Restorables = ReturnType<typeof everyRestorable>
-
-const names: { readonly [W in What]: string } = {
+export const restoreNames: { readonly [W in What]: string } = {
   zookeeper: 'ZooKeeper as a whole',
   'replicated-log': 'the replicated logs',
   path: 'parts of ZooKeeper',
@@ -27,8 +23,8 @@ const names: { readonly [W in What]: string } = {
 }
 
 /** One sentence for each reason why something can't be restored, or only on a condition. */
-export function sayLimits(all: Restorables): readonly string[] {
-  const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: names[one.what] })))
+export function sayLimits(all: Restores): readonly string[] {
+  const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: restoreNames[one.what] })))
   return [...Map.groupBy(limits, ({ limit }) => limit)].map(
     ([limit, those]) => `${capitalized(listAll(those.map(({ name }) => name)))} ${oneLine(limit)}.`,
   )
@@ -52,23 +48,23 @@ function limitOf(verdict: Restorable): readonly [string] | undefined {
   }
 }
 
-export function sayRestorable(all: Restorables): readonly string[] {
-  const limits = sayLimits(all)
+export function sayRestorable({ restores, damaged }: Assessment): readonly string[] {
+  const limits = sayLimits(restores)
+  if (damaged.length > 0 || restores.every(({ can }) => can === 'no' || can === 'absent')) return limits
   return limits.length === 0
     ? ['Everything in it can be restored now.']
     : [...limits, 'Everything else in it can be restored.']
 }
 
-/** `all`, `parts`, or the DC/OS version that it can be restored into if no master answers. */
-export function restoresCell(backup: Manifest, now: readonly string[]): string {
-  if (membersIn(backup)) return restorable(backup, 'zookeeper', now).can === 'yes' ? 'all' : 'parts'
-  if (gapsOf(backup).length > 0) return 'parts'
-  // Every DC/OS has Marathon: it could not be asked.
-  if (restorable(backup, 'marathon', now).can === 'absent') return 'parts'
-  const whole = [restorable(backup, 'zookeeper', now), restorable(backup, 'replicated-log', now)]
-  if (whole.some(({ but }) => but !== undefined)) return 'parts'
-  if (whole.every(({ can }) => can === 'yes')) return 'all'
-  return whole.every(({ can }) => can === 'yes' || can === 'depends') ? versionsIn(backup).join(', ') || '?' : 'parts'
+/** `all`, `parts`, `nothing`, or the DC/OS version that it can be restored into if no master answers. */
+export function restoresCell(backup: Assessment & Evidence): string {
+  const { manifest, restores, damaged, gaps } = backup
+  if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
+  if (damaged.length > 0 || (gaps.length > 0 && !membersIn(manifest))) return 'parts'
+  // Not every DC/OS has Metronome: if it has, that is a gap.
+  const needed = restores.filter(({ what }) => what !== 'metronome')
+  if (needed.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
+  return needed.every(({ can }) => can === 'yes') ? 'all' : versionsIn(manifest).join(', ') || '?'
 }
 
 /** What is wrong with the replicated logs, whatever the masters run now; usually nothing. */

@@ -10,12 +10,13 @@ import { sayBytes } from '../output/bytes.ts'
 import { backupFolder, deleteLeftover } from '../store/backup-folder.ts'
 import { type BackupWriter, backupWriter } from '../store/backup-writer.ts'
 import { readManifest } from '../store/backups.ts'
+import { znodeKinds } from '../store/gaps.ts'
 import { hasKind } from '../store/manifest.ts'
 import { saySigned, whoSigned } from '../store/signed.ts'
+import { backupTime } from '../survey/backup-time.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore } from '../world/planned-store.ts'
 import { copyObject } from './copy-object.ts'
-import { znodeKinds } from './gaps.ts'
 import { sayLogs } from './restorable-text.ts'
 
 export const takeBackup: Does<'take-backup'> = {
@@ -36,7 +37,7 @@ export const takeBackup: Does<'take-backup'> = {
     const store = await plannedStore(world, meant)
     const { cluster } = world.file
     await deleteLeftover(store, backupFolder(cluster, run))
-    const started = new Date()
+    const started = await backupTime(world)
     const own = await world.signing.ownOrNewKey()
     const writer = backupWriter({
       store,
@@ -60,7 +61,7 @@ export const takeBackup: Does<'take-backup'> = {
         say(`${facts.name}: ${sayBytes(facts.bytes)}`)
         if (hasKind(facts, 'replicated-logs')) for (const line of sayLogs({ objects: [facts] })) say(line)
       }
-      const finished = new Date().toISOString()
+      const finished = (await backupTime(world)).toISOString()
       await writer.commit({
         dcosctl: dcosctlVersion,
         started: started.toISOString(),

@@ -3,10 +3,10 @@
 import { decrypterFor } from '../config/identity-file.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { openObject } from '../store/open-object.ts'
+import { versionsIn } from '../store/restorable.ts'
 import { damagedAmong } from '../store/verify-backup.ts'
 import type { World } from '../world/world.ts'
 import { readNodeFiles } from './objects/node-files.ts'
-import { versionsIn } from './restorable.ts'
 
 /** From a master's files if the manifest is too old. Empty if these can't be read either. */
 export async function versionsOfBackup(

@@ -3,14 +3,17 @@ import { because, DcosctlError, remedyOf, wrongUsage } from '../base/errors.ts'
 import type { Report } from '../cli/base-command.ts'
 import { mainStore } from '../config/schema.ts'
 import { progressLine } from '../output/progress-line.ts'
+import type { PruneRules } from '../prune/decide.ts'
+import { pruneRulesOf } from '../prune/read-back.ts'
+import type { Backups } from '../store/catalog.ts'
 import { copyBackup } from '../store/copy-backup.ts'
-import { type ExaminedBackups, examineBackups } from '../store/evidence.ts'
 import type { Manifest } from '../store/manifest.ts'
-import { whyUnreliable } from '../store/reliable.ts'
+import { copyRestored } from '../store/restored.ts'
 import { StoreError } from '../store/store.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import { adviceFor, copyNames, inStore, storeNames } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
-import { missingBackups } from './missing.ts'
+import { missingBackups, missingRestoreRecords } from './missing.ts'
 
 export interface CopyResult {
   /** The name of a store. */
@@ -56,8 +59,8 @@ export async function copyMissing(
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
     ),
     ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
-    ...[...unreliableIn(source)].map(([backup, why]) => `${backup} is not copied: ${why}.`),
-    ...(source.examined.some(({ signed }) => signed.by === 'nobody')
+    ...[...problemsIn(source)].map(([backup, why]) => `${backup} is not copied: ${why}.`),
+    ...(source.assessed.some(({ signed }) => signed.by === 'nobody')
       ? [adviceFor(from, "If they are yours, sign them:  dcosctl backup sign --all --reason '…'")]
       : []),
   ]
@@ -71,29 +74,30 @@ export async function copyMissing(
 }
 
 /** @throws StoreError */
-export const backupsInStore = async (world: World, name: string | undefined): Promise<ExaminedBackups> =>
-  examineBackups(await inStore(world, name).store(), world.file.cluster, await world.signing.trusted())
+export const backupsInStore = async (world: World, name: string | undefined): Promise<Backups> =>
+  (await catalogOf(inStore(world, name))).all()
+
+/** Undefined if all backups are kept. */
+export const rulesForCopies = (world: World): PruneRules | undefined =>
+  world.file.retention && pruneRulesOf(world, world.file.retention)
 
 /** Why, by name. */
-const unreliableIn = ({ examined, damaged }: ExaminedBackups): ReadonlyMap<string, string> =>
+const problemsIn = ({ assessed, damaged }: Backups): ReadonlyMap<string, string> =>
   new Map([
     ...damaged.map(({ backup }) => [backup, 'damaged'] as const),
-    ...examined.flatMap(one => {
-      const unreliable = whyUnreliable(one, new Date())
-      return unreliable ? [[one.backup, unreliable.brief] as const] : []
-    }),
+    ...assessed.flatMap(({ backup, problem }) => (problem ? [[backup, problem.brief] as const] : [])),
   ])
 
 async function fill(
   world: World,
-  source: ExaminedBackups,
+  source: Backups,
   to: string,
   { from, plan }: CopyFlags,
 ): Promise<readonly CopyResult[]> {
   const target = await backupsInStore(world, to)
-  const missing = missingBackups(source, target, world.file.retention, new Date())
+  const missing = missingBackups(source, target, rulesForCopies(world), new Date())
   // Only a person may remove what can't be verified.
-  const inTheWay = unreliableIn(target)
+  const inTheWay = problemsIn(target)
   const blocked = missing
     .filter(({ backup }) => inTheWay.has(backup))
     .map(
@@ -107,7 +111,19 @@ async function fill(
     )
   const free = missing.filter(({ backup }) => !inTheWay.has(backup))
   if (plan) return [...blocked, ...free.map(({ backup }): CopyResult => ({ to, backup, status: 'planned' }))]
-  return [...blocked, ...(await copyInTurn(world, from, to, free))]
+  // Before the backups: a prune beside us would delete one that arrives without its record.
+  const store = await inStore(world, to).store()
+  for (const { backup, restored } of [...missingRestoreRecords(source, target), ...free])
+    if (restored) await copyRestored(store, world.file.cluster.name, backup, restored)
+  return [
+    ...blocked,
+    ...(await copyInTurn(
+      world,
+      from,
+      to,
+      free.map(({ manifest }) => manifest),
+    )),
+  ]
 }
 
 /** Goes on after a backup that is damaged, but not after a store that fails. */

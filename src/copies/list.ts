@@ -1,15 +1,14 @@
 // Answers `backup list`: the backups of one store, and how the other stores differ.
-import { gapsOf } from '../backup/gaps.ts'
-import { backupTable } from '../backup/report.ts'
-import { everyRestorable } from '../backup/restorable.ts'
+import { assessmentJson, backupTable } from '../backup/report.ts'
 import { versionsOfMasters } from '../backup/versions-of-masters.ts'
 import { because } from '../base/errors.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { mainStore } from '../config/schema.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
+import { assessBackup } from '../store/assessment.ts'
 import { adviceFor, copyNames, inStore, withOtherStores } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
-import { backupsInStore } from './copy.ts'
+import { backupsInStore, rulesForCopies } from './copy.ts'
 import { missingBackups } from './missing.ts'
 
 type CopyState =
@@ -24,7 +23,7 @@ type CopyState =
 /** @param only asks no other store. @throws StoreError, DcosctlError */
 export async function backupList(world: World, only: string | undefined) {
   const { where } = await inStore(world, only).store()
-  const [backups, running, ...others] = await Promise.all([
+  const [listed, running, ...others] = await Promise.all([
     backupsInStore(world, only).catch(error => Promise.reject(withOtherStores(world, only, error))),
     versionsOfMasters(world.file),
     ...(only === undefined ? copyNames(world) : []).map(async name => ({
@@ -33,26 +32,30 @@ export async function backupList(world: World, only: string | undefined) {
     })),
   ])
   const now = new Date()
+  const backups = { ...listed, assessed: listed.assessed.map(one => assessBackup(one, { running })) }
   const copies = others.map(({ name, found }): CopyState => {
     if (typeof found === 'string') return { name, unknown: found }
-    const missing = missingBackups(backups, found, world.file.retention, now).map(({ backup }) => backup)
-    const onlyThere = missingBackups(found, backups, world.file.retention, now).map(({ backup }) => backup)
-    return { name, backups: found.whole.length, missing, onlyThere }
+    const missing = missingBackups(backups, found, rulesForCopies(world), now).map(({ backup }) => backup)
+    const onlyThere = missingBackups(found, backups, rulesForCopies(world), now).map(({ backup }) => backup)
+    return { name, backups: found.assessed.length, missing, onlyThere }
   })
-  const { examined, ...shown } = backups
+  const { assessed, archived, foreign, leftovers } = backups
   const json = {
     store: where,
-    ...shown,
-    verified: examined.flatMap(({ verified }) => verified ?? []),
-    signatures: examined.map(({ backup, signed }) => ({ backup, ...signed })),
-    restorable: examined.map(({ backup, manifest }) => ({
-      backup,
-      restores: everyRestorable(manifest, running),
-      lacks: gapsOf(manifest),
-    })),
+    whole: assessed.map(({ manifest }) => manifest),
+    archived,
+    damaged: [
+      ...backups.damaged,
+      ...assessed.flatMap(({ backup, problem }) => (problem?.kind === 'damaged' ? { backup, why: problem.why } : [])),
+    ],
+    foreign,
+    leftovers,
+    verified: assessed.flatMap(({ verified }) => verified ?? []),
+    signatures: assessed.map(({ backup, signed }) => ({ backup, ...signed })),
+    restorable: assessed.map(one => ({ backup: one.backup, ...assessmentJson(one), lacks: one.gaps })),
     copies,
   }
-  const text = [adviceFor(only, backupTable(backups, running, now)), ...copies.flatMap(sayCopy)].join('\n')
+  const text = [adviceFor(only, backupTable(backups, now)), ...copies.flatMap(sayCopy)].join('\n')
   return { text, json, ending: undefined }
 }
 

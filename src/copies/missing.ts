@@ -1,24 +1,37 @@
 // Finds the backups that one store has and another lacks. Pure.
-import type { RetentionRules } from '../plan/actions.ts'
-import { decideRetention } from '../prune/prunable.ts'
-import type { ExaminedBackups } from '../store/evidence.ts'
-import type { Manifest } from '../store/manifest.ts'
-import { whyUnreliable } from '../store/reliable.ts'
+import { decideRetention, type PruneRules } from '../prune/decide.ts'
+import type { AssessedBackup, Backups } from '../store/catalog.ts'
+import { oldestFirst } from '../store/order.ts'
 
-/** Newest first. Without untrusted and archived backups, and those that the next prune would delete there. */
+/** Newest first. Without backups that are not good or archived, and those that the next prune would delete there. */
 export function missingBackups(
-  from: ExaminedBackups,
-  to: ExaminedBackups,
-  rules: RetentionRules | undefined,
+  from: Backups,
+  to: Backups,
+  rules: PruneRules | undefined,
   now: Date,
-): readonly Manifest[] {
-  const reliableIn = ({ examined }: ExaminedBackups) => examined.filter(one => !whyUnreliable(one, now))
-  const good = reliableIn(to).map(({ manifest }) => manifest)
-  const present = new Set([...good, ...to.archived].map(({ backup }) => backup))
-  const missing = reliableIn(from)
-    .filter(({ backup, hasArchivedObjects }) => !present.has(backup) && !hasArchivedObjects)
-    .map(({ manifest }) => manifest)
-  const decisions = rules ? decideRetention([...good, ...missing], rules) : []
+): readonly AssessedBackup[] {
+  const present = new Set([...to.assessed.filter(({ problem }) => !problem), ...to.archived].map(one => one.backup))
+  const missing = from.assessed.filter(one => !one.problem && !present.has(one.backup) && !one.hasArchivedObjects)
+  const names = new Set(missing.map(({ backup }) => backup))
+  const afterwards = [...to.assessed.filter(({ backup }) => !names.has(backup)), ...missing]
+  const decisions = rules ? decideRetention(afterwards, rules, now).decisions : []
   const expired = new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? [] : backup)))
-  return missing.filter(({ backup }) => !expired.has(backup)).toReversed()
+  return missing
+    .filter(({ backup }) => !expired.has(backup))
+    .toSorted(oldestFirst)
+    .toReversed()
+}
+
+/** The backups in both stores that a restore has read, if `to` does not know that. */
+export function missingRestoreRecords(
+  from: Backups,
+  to: Backups,
+): readonly { readonly backup: string; readonly restored: Date }[] {
+  const there = new Map(to.assessed.map(({ backup, restored }) => [backup, restored?.getTime() ?? 0]))
+  const aDayMs = 86_400_000
+  return from.assessed.flatMap(({ backup, restored }) =>
+    restored && restored.getTime() > (there.get(backup) ?? Number.POSITIVE_INFINITY) + aDayMs
+      ? { backup, restored }
+      : [],
+  )
 }

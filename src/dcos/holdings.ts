@@ -1,5 +1,6 @@
 // Finds out which optional parts a master and the bootstrap host have.
 import { Failed } from '../base/errors.ts'
+import { hasNone } from '../cluster/omissions.ts'
 import { units } from './units.ts'
 
 /** dcos/dcos links units below /etc/systemd/system; cockroach and etcd come as packages. */
@@ -11,12 +12,6 @@ name=iam-data has test -d /var/lib/dcos/cockroach
 name=etcd-program has test -x /opt/mesosphere/bin/dcos-etcdctl
 name=etcd-data has test -d /var/lib/dcos/etcd
 `
-
-/** How a reason begins if nothing is missing. Manifests keep it. */
-export const hasNone = 'this cluster has none'
-/** Left out on purpose. Manifests keep these words, too. */
-export const noBootstrapHost = 'the cluster file names no bootstrap host'
-export const genconfServe = 'bootstrap genconf/serve'
 
 export interface MasterHolds {
   readonly metronome: boolean

@@ -6,8 +6,7 @@ import { isInSubtree } from '../inspect/subtree.ts'
 import { isWithin } from '../marathon/ids.ts'
 import { waitingFor } from '../output/waiting.ts'
 import { points } from '../plan/wrap.ts'
-import { newestFirst } from '../store/backups.ts'
-import { whoSigned } from '../store/signed.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
 import { type OpenedSnapshot, openSnapshot } from './opened-snapshot.ts'
 import { diffResources } from './resources.ts'
@@ -56,12 +55,12 @@ export async function sayEarlierStates(
 
 /** Newest first, and only those that somebody trusted has signed. */
 async function* olderThan(world: World, backup: string): AsyncGenerator<string> {
-  const [store, trusted, { cluster }] = [await world.store(), await world.signing.trusted(), world.file]
   let count = 0
-  for await (const each of newestFirst(store, cluster)) {
-    if (each.is !== 'whole' || each.manifest.backup >= backup) continue
-    if ((await whoSigned(store, cluster.name, each.manifest, trusted)).by === 'trusted') yield each.manifest.backup
-    if (++count === looksBack) return
+  let isOlder = false
+  for await (const each of (await catalogOf(world)).newestFirst()) {
+    if (isOlder && each.is === 'whole' && each.signed.by === 'trusted') yield each.backup
+    if (isOlder && ++count === looksBack) return
+    isOlder ||= each.backup === backup
   }
 }
 

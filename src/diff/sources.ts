@@ -27,7 +27,7 @@ export async function backupSource(
   identity: string | undefined,
 ): Promise<DiffSource> {
   const { cluster } = world.file
-  const manifest = await readableBackup(store, cluster, named)
+  const manifest = await readableBackup(world, named)
   const name = manifest.backup
   if (manifest.encryption !== 'none' && identity === undefined) {
     throw wrongUsage(

@@ -56,12 +56,14 @@ export type Performers<A extends ActionData, W> = { readonly [D in A['do']]: Per
 /** Nodes that a run does without: those that are gone for good, and those that an operator has put on hold. */
 type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeName>, 'has'>>>
 
+type AskingRun = ExcusedNodes & { readonly run?: string }
+
 /**
  * Throwing counts as unhealthy. (A method, so that a checker of one kind fits a map of all kinds.)
  * @param again whether the step behind this gate was begun before, so that it may have left something broken
  */
 export type Checker<C extends CheckData, W> = {
-  ask(check: C, world: W, signal: AbortSignal, again?: boolean, excused?: ExcusedNodes): Promise<Verdict>
+  ask(check: C, world: W, signal: AbortSignal, again?: boolean, excused?: AskingRun): Promise<Verdict>
 }['ask']
 export type Checkers<C extends CheckData, W> = { readonly [K in C['ask']]: Checker<Extract<C, { ask: K }>, W> }
 

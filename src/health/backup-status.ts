@@ -1,14 +1,15 @@
 // What `dcosctl status` says about backups and their schedule.
 
-import { everyRestorable } from '../backup/restorable.ts'
 import { sayLimits } from '../backup/restorable-text.ts'
 import { ageOf } from '../config/duration.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
 import { factsOf, installedFor } from '../schedule/installed.ts'
 import { problemsOf } from '../schedule/show.ts'
-import type { Manifest } from '../store/manifest.ts'
-import { shrinking, shrunkSince, znodesIn } from '../store/shrunk.ts'
-import { newestBackup } from '../survey/newest-backup.ts'
+import { assessBackup } from '../store/assessment.ts'
+import type { AssessedBackup } from '../store/catalog.ts'
+import { findEarlier, findNewestGood } from '../store/newest-good.ts'
+import { figuresIn, findLosses, shrinking, znodesIn } from '../store/shrunk.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
 
 export interface BackupStatus {
@@ -30,41 +31,38 @@ export interface BackupStatus {
   /** The same of the good one before it. */
   readonly appsBefore?: { readonly backup: string; readonly count: number } | null
   /** Newer backups that don't count, and why. */
-  readonly passedOver: readonly { readonly backup: string; readonly why: string }[]
+  readonly passedOver: readonly { readonly backup: string; readonly why: string; readonly details?: string }[]
 }
 
 /** Reads only manifests and verification records. @param versions of DC/OS on the masters */
 export async function backupStatus(world: World, versions: Promise<readonly string[]>): Promise<BackupStatus> {
-  const { newest, passedOver } = await newestBackup(world)
-  const others = passedOver.map(({ backup, brief }) => ({ backup, why: brief }))
-  const apps = appsIn(newest ?? passedOver.find(({ manifest }) => manifest)?.manifest)
+  const catalog = await catalogOf(world)
+  const { newest, passedOver } = await findNewestGood(catalog)
+  const others = passedOver.map(({ backup, brief, why }) => ({ backup, why: brief, details: why }))
+  const apps = appsIn(newest ? [newest] : passedOver.flatMap(({ assessed }) => assessed ?? []).slice(0, 1))
   if (!newest) return { newest: null, apps, passedOver: others }
-  const { backup, finished, host } = newest
-  const [running, before] = await Promise.all([versions, backupBefore(world, newest)])
-  const [says] = before ? shrunkSince(before, newest, world.file.checks.limits[shrinking.id]) : []
-  const limits = sayLimits(
-    everyRestorable(newest, running).filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)),
-  )
+  const { backup, finished, manifest } = newest
+  const [running, earlier] = await Promise.all([versions, findEarlier(catalog, newest)])
+  const manifests = earlier.map(one => one.manifest)
+  const [loss] = findLosses(manifest, manifests, world.file.checks.limits[shrinking.id])
+  const { restores } = assessBackup(newest, { running })
+  const limits = sayLimits(restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)))
   const isOutdated = limits.length > 0 && running.length === 1
   return {
-    newest: { backup, finished, host, limits, isOutdated, znodes: znodesIn(newest) },
-    shrunk: before && says ? { before: before.backup, says } : undefined,
+    newest: { backup, finished, host: manifest.host, limits, isOutdated, znodes: znodesIn(manifest) },
+    shrunk: loss && { before: loss.before, says: loss.says },
     apps,
-    appsBefore: appsIn(before),
+    appsBefore: appsIn(earlier),
     passedOver: others,
   }
 }
 
-async function backupBefore(world: World, newest: Manifest): Promise<Manifest | undefined> {
-  const notBefore = { brief: 'not before', why: `it is not older than ${newest.backup}` }
-  const { newest: before } = await newestBackup(world, ({ backup }) => (backup < newest.backup ? undefined : notBefore))
-  return before
-}
-
-function appsIn(manifest: Manifest | undefined): BackupStatus['apps'] {
-  for (const { content } of manifest?.objects ?? [])
-    if (manifest && content.kind === 'marathon-groups' && content.apps !== undefined)
-      return { backup: manifest.backup, count: content.apps }
+/** Of the first that has Marathon's. */
+function appsIn(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
+  for (const { backup, manifest } of backups) {
+    const count = figuresIn(manifest).get('apps')
+    if (count !== undefined) return { backup, count }
+  }
   return null
 }
 

@@ -12,15 +12,14 @@ import { masterMetrics, mesosFlags } from '../mesos/master-metrics.ts'
 import type { Check } from '../plan/checks.ts'
 import type { NodeName } from '../plan/types.ts'
 import { checkers } from '../runs/checks.ts'
-import { newestFirst } from '../store/backups.ts'
-import type { Manifest } from '../store/manifest.ts'
-import type { NewestReliable } from '../store/newest-reliable.ts'
+import type { AssessedBackup, Catalog } from '../store/catalog.ts'
+import { findEarlier, findNewestGood } from '../store/newest-good.ts'
 import { adminRouterCertificate } from '../survey/certificate.ts'
 import { memberHost } from '../survey/ensemble.ts'
 import { answersAnybody } from '../survey/from-here.ts'
 import { leadingMarathon } from '../survey/marathon.ts'
 import { leadingMesos } from '../survey/mesos-leader.ts'
-import { newestBackup } from '../survey/newest-backup.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import { findStepProblem, nodeHost } from '../survey/node-host.ts'
 import { provesDown } from '../survey/outage.ts'
 import { someAgents } from '../survey/some-agents.ts'
@@ -58,7 +57,7 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
     const { agents, drained: _, ...rest } = await someAgents(world)
     return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
   })
-  const newest = remembered(() => newestBackup(world))
+  const catalog = remembered(() => catalogOf(world))
   const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => checkers[check.ask](check, world, signal)
   return {
     world,
@@ -98,11 +97,11 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
     apps: remembered(async () => apps(await marathon())),
     deployments: remembered(async () => deployments(await marathon())),
     queued: remembered(async () => queued(await marathon())),
-    /** A good one if there is one, and the one before it. */
-    newestBackups: remembered(async () => newestBackups(world, await newest())),
+    /** A good one if there is one, and those to compare it with, newest first. */
+    newestBackups: remembered(async () => newestBackups(await catalog())),
     /** Those that are newer than the newest good one. */
     damagedBackups: async () =>
-      (await newest()).passedOver.filter(({ isDamaged }) => isDamaged).map(({ backup }) => backup),
+      (await findNewestGood(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
     backupPlace: () => backupPlace(world),
     /** Masters on which this service answers this machine without SSH and without a login. */
     async answeringAnybody(service: keyof typeof harmless) {
@@ -134,12 +133,10 @@ const harmless = {
   exhibitor: { port: exhibitor.ports[0], path: '/exhibitor/v1/config/get-state' },
 } as const
 
-async function newestBackups(world: World, { newest, passedOver }: NewestReliable): Promise<readonly Manifest[]> {
-  const last = newest ?? passedOver.find(({ manifest }) => manifest)?.manifest
-  if (!last) return []
-  for await (const seen of newestFirst(await world.store(), world.file.cluster))
-    if (seen.is === 'whole' && seen.manifest.backup < last.backup) return [last, seen.manifest]
-  return [last]
+async function newestBackups(catalog: Catalog): Promise<readonly AssessedBackup[]> {
+  const { newest, passedOver } = await findNewestGood(catalog)
+  const last = newest ?? passedOver.find(({ assessed }) => assessed)?.assessed
+  return last ? [last, ...(await findEarlier(catalog, last))] : []
 }
 
 function remembered<T>(ask: () => Promise<T>): () => Promise<T> {

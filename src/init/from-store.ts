@@ -5,17 +5,14 @@
 import { rm } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { isMap, parseDocument } from 'yaml'
-import { DcosctlError } from '../base/errors.ts'
-import { decrypterFor } from '../config/identity-file.ts'
 import { parseClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
-import { readManifest } from '../store/backups.ts'
-import { collected } from '../store/bytes.ts'
-import { isBackupId, type Manifest, manifestName, takenAt } from '../store/manifest.ts'
-import { openObject } from '../store/open-object.ts'
-import { parseSigner, whoSigned } from '../store/signed.ts'
+import { isBackupId, manifestName } from '../store/manifest.ts'
+import { parseSigner } from '../store/signed.ts'
 import type { Store } from '../store/store.ts'
+import { openStore } from '../world/open-store.ts'
 import { sshKeys, writeNew } from './cluster-file.ts'
+import { readNewestIntact, refuse } from './control-files.ts'
 import type { DiscoveredEnsemble } from './ensemble.ts'
 
 export interface RecoveryOptions {
@@ -35,23 +32,22 @@ export interface RecoveredFiles {
   readonly knownHosts: string
   readonly backup: string
   readonly cluster: string
+  /** Newer backups that are damaged, and what to change in the file. */
+  readonly notes: readonly string[]
 }
-
-const refuse = (code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED', what: string, ...next: readonly string[]): DcosctlError =>
-  new DcosctlError(code, { what, state: 'Nothing was written.', next })
 
 /**
  * @param path of the cluster file; the known hosts go beside it
  * @throws DcosctlError, StoreError; then nothing was written
  */
 export async function recoverFromStore(lost: RecoveryOptions, path: string): Promise<RecoveredFiles> {
-  const { text, hosts, knownHosts, backup, file } = await controlFiles(lost, path)
+  const { text, hosts, knownHosts, backup, file, notes } = await controlFiles(lost, path)
   await writeNew(knownHosts, hosts)
   await writeNew(path, text).catch(async (error: unknown) => {
     await rm(knownHosts, { force: true })
     throw error
   })
-  return { path, knownHosts, backup, cluster: file.cluster.name }
+  return { path, knownHosts, backup, cluster: file.cluster.name, notes }
 }
 
 /**
@@ -62,15 +58,15 @@ export async function takeOverFromStore(
   lost: RecoveryOptions,
   path: string,
   { members, access }: DiscoveredEnsemble,
-): Promise<{ readonly backup: string; readonly file: ClusterFile }> {
-  const { text, backup, file } = await controlFiles(lost, path)
+): Promise<Pick<RecoveredFiles, 'backup' | 'notes'> & { readonly file: ClusterFile }> {
+  const { text, backup, file, notes } = await controlFiles(lost, path)
   if (!file.members)
     throw refuse('USAGE', `${file.cluster.name} is a DC/OS cluster: an ensemble can't take over its backups.`)
   const document = parseDocument(text)
   document.set('members', document.createNode(members))
   document.set('ssh', document.createNode(sshKeys(access)))
   await writeNew(path, document.toString({ lineWidth: 0 }))
-  return { backup, file }
+  return { backup, file, notes }
 }
 
 async function controlFiles(lost: RecoveryOptions, path: string) {
@@ -82,23 +78,7 @@ async function controlFiles(lost: RecoveryOptions, path: string) {
     )
   const store = await openNamed(lost)
   const cluster = await clusterIn(store, lost.name)
-  const { manifest, key } = await newestOf(store, cluster, lost.signer)
-  const read = async (kind: string) => {
-    const object = manifest.objects.find(({ content }) => content.kind === kind)
-    if (!object) throw refuse('CHECK_FAILED', `${manifest.backup} holds no ${kind}.`)
-    const isEncrypted = object.name.endsWith('.age')
-    if (isEncrypted && lost.identity === undefined)
-      throw refuse(
-        'USAGE',
-        `${manifest.backup} is encrypted.`,
-        'name the file that age-keygen wrote:  --age-identity FILE',
-      )
-    const decrypt = isEncrypted && lost.identity !== undefined ? await decrypterFor(lost.identity) : undefined
-    return (
-      await collected(openObject({ store, cluster, backup: manifest.backup }, object, decrypt), largest)
-    ).toString()
-  }
-  const [clusterFile, hosts] = [await read('cluster-file'), await read('known-hosts')]
+  const { manifest, key, clusterFile, hosts, skipped } = await readNewestIntact(store, cluster, lost)
   const knownHosts = `${path}.known_hosts`
   const text = withNewAccess(clusterFile, knownHosts, `${manifest.host} ${key}`)
   const parsed = parseClusterFile(text)
@@ -109,11 +89,17 @@ async function controlFiles(lost: RecoveryOptions, path: string) {
       `The cluster file in ${manifest.backup} can't be used by this version: line ${first?.line}: ${first?.path} ${first?.says}.`,
     )
   }
-  return { text, hosts, knownHosts, backup: manifest.backup, file: parsed.file }
+  const notes = [...skipped, ...(await sayOtherMainStore(parsed.file, store))]
+  return { text, hosts, knownHosts, backup: manifest.backup, file: parsed.file, notes }
 }
 
-/** Bytes. Enough for the known hosts of ten thousand agents. */
-const largest = 32 * 1024 * 1024
+async function sayOtherMainStore(file: ClusterFile, used: Store): Promise<readonly string[]> {
+  const main = file.store && (await openStore(file)).where
+  if (main === undefined || main === used.where) return []
+  return [
+    `The cluster file still names ${main} as the main store, not ${used.where}. If that is lost, change \`store\` in it.`,
+  ]
+}
 
 async function openNamed({ from, endpoint, region = 'us-east-1' }: RecoveryOptions): Promise<Store> {
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)(?:\/(.*?))?\/?$/.exec(from) ?? []
@@ -137,37 +123,6 @@ async function clusterIn(store: Store, named: string | undefined): Promise<strin
   if (others.length === 0) return only
   throw refuse('USAGE', `${store.where} has backups of ${[...names].join(', ')}.`, 'choose one:  --name CLUSTER')
 }
-
-/** The newest one that this signer signed and that has a cluster file. */
-async function newestOf(
-  store: Store,
-  cluster: string,
-  signer: string,
-): Promise<{ readonly manifest: Manifest; readonly key: string }> {
-  const names: string[] = []
-  for await (const { key } of store.list(`${cluster}/`)) {
-    const [, backup = '', object] = key.split('/')
-    if (isBackupId(backup) && object === manifestName && takenAt(backup).getTime() < Date.now() + dayLong)
-      names.push(backup)
-  }
-  let signed = 0
-  for (const backup of names.toSorted().toReversed()) {
-    const seen = await readManifest(store, cluster, backup)
-    if (!('manifest' in seen) || seen.manifest.cluster.name !== cluster) continue
-    const by = await whoSigned(store, cluster, seen.manifest, [])
-    if (by.by !== 'unknown-signer' || by.fingerprint !== signer) continue
-    signed++
-    if (seen.manifest.objects.some(({ content }) => content.kind === 'cluster-file'))
-      return { manifest: seen.manifest, key: by.key }
-  }
-  const what =
-    signed === 0
-      ? `None of the ${names.length} backups of ${cluster} in ${store.where} was signed by ${signer}.`
-      : `${signed} backups of ${cluster} were signed by ${signer}, and none holds a cluster file.`
-  throw refuse('CHECK_FAILED', what, 'ask the cluster instead:  dcosctl init --master HOST')
-}
-
-const dayLong = 24 * 60 * 60 * 1000
 
 /** Keeps comments. Lists the lost host's key, because this account has another one. */
 function withNewAccess(text: string, knownHosts: string, signer: string): string {

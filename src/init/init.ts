@@ -127,6 +127,7 @@ async function onNewControlHost(lost: RecoveryOptions | undefined, flags: InitFl
   const json = await recoverFromStore({ ...lost, identity: lost.identity ?? flags.identity }, path)
   const lines = [
     `Created ${path} and ${json.knownHosts} from backup ${json.backup} of ${json.cluster}.`,
+    ...json.notes,
     'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
     next,
   ]
@@ -134,9 +135,10 @@ async function onNewControlHost(lost: RecoveryOptions | undefined, flags: InitFl
 }
 
 async function takeOver(lost: RecoveryOptions, path: string, found: DiscoveredEnsemble): Promise<Created> {
-  const { backup, file } = await takeOverFromStore(lost, path, found)
+  const { backup, file, notes } = await takeOverFromStore(lost, path, found)
   const lines = [
     `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
+    ...notes,
     `Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${quoteIfNeeded(path)}`,
   ]
   const { text, json } = createdEnsemble(path, file.cluster.id, found)

@@ -25,9 +25,10 @@ export interface StoredFiles {
 export async function storedFiles(named: string, { config, identity }: StoreAccess): Promise<StoredFiles> {
   const file = await loadConfig({ config })
   const store = await openStore(file)
-  const manifest = await readableBackup(store, file.cluster, named)
+  const signing = signingFor(file, process.env)
+  const manifest = await readableBackup({ file, signing, store: async () => store }, named)
   const place = { store, cluster: file.cluster.name, backup: manifest.backup }
-  const signed = await whoSigned(store, place.cluster, manifest, await signingFor(file, process.env).trusted())
+  const signed = await whoSigned(store, place.cluster, manifest, await signing.trusted())
   if (signed.by !== 'trusted') toStderr(`Warning: ${place.backup} is ${saySigned(signed)}.\n`)
   const { source, object } = pinned(store.where, manifest, 'zookeeper-files', { identity })
   const decrypt = source.identity === null ? undefined : await decrypterFor(source.identity)

@@ -1,7 +1,10 @@
 // Cancels abandoned uploads, which are invisible but take space.
 
 import type { ActionOf } from '../plan/actions.ts'
+import type { Cluster } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'
+import type { Backups } from '../store/catalog.ts'
+import type { Store } from '../store/store.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore } from '../world/planned-store.ts'
 import type { World } from '../world/world.ts'
@@ -14,6 +17,18 @@ export const discardUploads: Does<'discard-uploads'> = {
     for (const { discard } of left) await discard()
     return `${left.length} cancelled`
   },
+}
+
+/** Unfinished uploads outside of incomplete backups: retried parts, or verification records. */
+export async function strayUploads(
+  store: Store,
+  cluster: Cluster,
+  { leftovers }: Pick<Backups, 'leftovers'>,
+): Promise<readonly { readonly key: string; readonly since: Date }[]> {
+  const folders = new Set(leftovers.map(({ backup }) => backup))
+  return (await gathered(store.unfinished(`${cluster.name}/`))).filter(
+    ({ key }) => !folders.has(key.split('/')[1] ?? ''),
+  )
 }
 
 /** Only those that the plan names, if nothing was written to them since. */

@@ -7,8 +7,8 @@ import { whoami } from '../cli/whoami.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { manifestFileDigest } from '../store/backup-folder.ts'
 import { readManifest } from '../store/backups.ts'
-import { whoSigned } from '../store/signed.ts'
-import { newestBackup } from '../survey/newest-backup.ts'
+import { findNewestGood } from '../store/newest-good.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
 
 /** `preview` describes the backup to remove. @throws DcosctlError CHECK_FAILED, REFUSED */
@@ -19,7 +19,7 @@ export async function planRemove(
 ): Promise<{ readonly plan: DcosPlan; readonly preview: string }> {
   const store = await world.store()
   const { cluster } = world.file
-  const backup = await chosenName(store, cluster, named)
+  const backup = await chosenName(world, named)
   const digest = await digestOf(world, backup)
   const seen = await readManifest(store, cluster.name, backup)
   if ('manifest' in seen && seen.manifest.cluster.id !== cluster.id) {
@@ -30,13 +30,13 @@ export async function planRemove(
   }
   const plan = removeBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
   if (!('manifest' in seen)) return { plan, preview: `${backup} is damaged: ${seen.problem}\n` }
-  const signed = await whoSigned(store, cluster.name, seen.manifest, await world.signing.trusted())
-  const { newest } = await newestBackup(world)
+  const catalog = await catalogOf(world)
+  const [entry, { newest }] = [await catalog.get(backup), await findNewestGood(catalog)]
   const warning =
     newest?.backup === backup
       ? '\nThis is the NEWEST backup that can be trusted. Take another one first:  dcosctl backup\n'
       : ''
-  return { plan, preview: `${backupText(seen.manifest, signed, undefined, [])}\n${warning}` }
+  return { plan, preview: `${entry?.is === 'whole' ? backupText(entry) : backup}\n${warning}` }
 }
 
 async function digestOf(world: World, backup: string): Promise<string> {

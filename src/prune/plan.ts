@@ -4,23 +4,28 @@ import { prune } from '../../runbooks/prune.ts'
 import { DcosctlError } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
 import { table } from '../cli/table.ts'
+import { listSome } from '../cluster/list-some.ts'
 import { ageOf, parseDuration } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { notes } from '../plan/words.ts'
 import { backupFolder, sayKept } from '../store/backup-folder.ts'
-import { type Backups, requestsAtOnce } from '../store/backups.ts'
-import { manifestName, takenAt } from '../store/manifest.ts'
-import { shrinking } from '../store/shrunk.ts'
+import { requestsAtOnce } from '../store/backups.ts'
+import type { Backups } from '../store/catalog.ts'
+import { manifestName } from '../store/manifest.ts'
 import type { Store } from '../store/store.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
-import { type Prunable, prunable, strayUploads } from './prunable.ts'
+import { decideRetention } from './decide.ts'
+import { strayUploads } from './discard-uploads.ts'
+import { pruneRulesOf } from './read-back.ts'
 import type { RetentionDecision } from './retention.ts'
 
 export interface PrunePlan {
   readonly plan: DcosPlan
   /** Oldest first. Backups that the store itself locks count as kept. */
   readonly decisions: readonly RetentionDecision[]
+  readonly takenAt: ReadonlyMap<string, Date>
 }
 
 /** @throws DcosctlError USAGE if the cluster file has no `retention`; StoreError */
@@ -36,28 +41,34 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
   const { keep, zone } = retention
   const leftoversAfter = parseDuration(retention.leftoversAfter) ?? 0
   const store = await world.store()
-  const shrinkLimit = world.file.checks.limits[shrinking.id]
-  const found = await prunable(store, cluster, { keep, zone, shrinkLimit }, await world.signing.trusted(), now)
+  const backups = await (await catalogOf(world, { now })).all()
+  const found = decideRetention(backups.assessed, pruneRulesOf(world, retention), now)
   const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
   const age = (written: Date) => ageOf(written, now, 1)
   const { decisions, areLocksHidden } = await respectObjectLocks(world, store, found.decisions)
-  const old = found.backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
-  const uploads = (await strayUploads(store, cluster, found.backups)).filter(({ since }) => isOld(since))
+  const remove = decisions.filter(({ isKept }) => !isKept)
+  const old = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
+  const uploads = (await strayUploads(store, cluster, backups)).filter(({ since }) => isOld(since))
   const stays = await store.staysAfterRemoval()
   const plan = prune({
     cluster,
     store: store.where,
     rules: { keep, zone },
     leftoversAfter,
-    remove: decisions.filter(({ isKept }) => !isKept),
+    remove,
     leftovers: old.map(({ backup, bytes, lastWrite }) => ({
       backup,
       what: `${sayBytes(bytes)}, last write ${age(lastWrite)} ago`,
     })),
     uploads: [...new Set(uploads.map(({ key }) => key))],
     notes: [
-      ...notesOnKept(found),
-      ...found.backups.leftovers
+      ...notes(
+        remove.length > 0 &&
+          found.reliedOn.length > 0 &&
+          `Before anything is deleted, dcosctl reads back ${listSome(found.reliedOn.map(({ backup }) => backup))}`,
+      ),
+      ...notesOnKept(backups),
+      ...backups.leftovers
         .filter(({ lastWrite }) => !isOld(lastWrite))
         .map(
           ({ backup, lastWrite }) =>
@@ -66,7 +77,7 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
       ...notes(stays?.says ?? false, areLocksHidden && hiddenLocks),
     ],
   })
-  return { plan, decisions }
+  return { plan, decisions, takenAt: new Map(backups.assessed.map(({ backup, takenAt }) => [backup, takenAt])) }
 }
 
 const hiddenLocks =
@@ -90,23 +101,29 @@ async function respectObjectLocks(
   }
 }
 
-function notesOnKept({ backups, notCounted }: Prunable): readonly string[] {
-  const { damaged, foreign, archived }: Backups = backups
+function notesOnKept({ assessed, damaged, foreign, archived }: Backups): readonly string[] {
+  const notCounted = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
+  const remove = "delete it:  dcosctl backup remove NAME --reason '…'"
   return notes(
-    ...notCounted.map(({ backup, why }) => `${backup} is kept, and the rules ignore it: ${why}`),
+    ...notCounted.map(
+      ({ backup, kind, why }) =>
+        `${backup} is ${kind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${why}`,
+    ),
     notCounted.length > 0 &&
-      `If one of them is yours, sign it:  dcosctl backup sign NAME --reason '…'  (all that have no signature: --all)  Otherwise delete it:  dcosctl backup remove NAME --reason '…'`,
+      (notCounted.some(({ kind }) => kind === 'untrusted')
+        ? `If one of them is yours, sign it:  dcosctl backup sign NAME --reason '…'  (all that have no signature: --all)  Otherwise ${remove}`
+        : `When you no longer need one of them, ${remove}`),
     ...damaged.map(({ backup, why }) => `${backup} is kept: its manifest is damaged: ${why}`),
     ...archived.map(({ backup }) => `${backup} is kept: it is archived`),
     ...foreign.map(({ backup, clusterId }) => `${backup} is kept: it belongs to cluster ${clusterId}`),
   )
 }
 
-export function pruneTable({ plan, decisions }: PrunePlan, now: Date): string {
+export function pruneTable({ plan, decisions, takenAt }: PrunePlan, now: Date): string {
   const rows = decisions.map(({ backup, isKept, because }) => [
     isKept ? 'keep' : 'delete',
     backup,
-    ageOf(takenAt(backup), now, 1),
+    ageOf(takenAt.get(backup) ?? now, now, 1),
     because,
   ])
   const rest = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))

@@ -4,12 +4,10 @@ import { Failed } from '../base/errors.ts'
 import { backupFolder, deleteBackup, keptByStore, manifestFileDigest } from '../store/backup-folder.ts'
 import { readManifest } from '../store/backups.ts'
 import { gathered } from '../store/bytes.ts'
-import { type KnownBackups, nothingKnown } from '../store/evidence.ts'
-import { shrinking } from '../store/shrunk.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore, replacedBackup } from '../world/planned-store.ts'
 import type { World } from '../world/world.ts'
-import { prunable } from './prunable.ts'
+import { whyKept } from './read-back.ts'
 import { removeUnlessKept } from './remove-unless-kept.ts'
 
 async function seeFolder({ backup, store: meant }: { readonly backup: string; readonly store: string }, world: World) {
@@ -21,20 +19,15 @@ async function seeFolder({ backup, store: meant }: { readonly backup: string; re
 export const removeBackup: Does<'remove-backup'> = {
   look: seeFolder,
 
-  async perform({ backup, rules, store: meant }, world) {
+  async perform({ backup, rules, store: meant }, world, { say }) {
     const store = await plannedStore(world, meant)
     const { cluster } = world.file
     const seen = await readManifest(store, cluster.name, backup)
     if ('manifest' in seen) {
       if (seen.manifest.cluster.id !== cluster.id)
         throw new Failed(`${backup} is not deleted: it belongs to cluster ${seen.manifest.cluster.id}`)
-      const trusted = await world.signing.trusted()
-      const all = { ...rules, shrinkLimit: world.file.checks.limits[shrinking.id] }
-      const { decisions, notCounted } = await prunable(store, cluster, all, trusted, new Date(), knownTo(world))
-      const decision = decisions.find(one => one.backup === backup)
-      if (decision?.isKept) return `not deleted after all: ${decision.because}`
-      if (decision === undefined)
-        return `not deleted: ${notCounted.find(one => one.backup === backup)?.why ?? 'it is gone'}`
+      const kept = await whyKept(world, store, { backup, rules }, say)
+      if (kept !== undefined) return `not deleted after all: ${kept}`
     } else if (!seen.missing) throw new Failed(`${backup} is not deleted: ${seen.problem}`)
     // If the manifest is gone, its removal had begun before, here or elsewhere.
     return removeUnlessKept(store, cluster, backup)
@@ -56,12 +49,4 @@ export const removeNamedBackup: Does<'remove-named-backup'> = {
     await deleteBackup(store, cluster, backup)
     return `${keys.length} objects`
   },
-}
-
-const memories = new WeakMap<World, KnownBackups>()
-
-function knownTo(world: World): KnownBackups {
-  const known = memories.get(world) ?? nothingKnown()
-  memories.set(world, known)
-  return known
 }

@@ -1,7 +1,8 @@
 // Removes incomplete backups, which have no manifest.
 
 import { backupFolder } from '../store/backup-folder.ts'
-import { listBackups, readManifest } from '../store/backups.ts'
+import { readManifest } from '../store/backups.ts'
+import { listFolders } from '../store/folders.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore } from '../world/planned-store.ts'
 import { removeUnlessKept } from './remove-unless-kept.ts'
@@ -21,8 +22,7 @@ export const removeLeftover: Does<'remove-leftover'> = {
     // Ask for the manifest itself, because listings may lag behind.
     const seen = await readManifest(store, cluster.name, backup)
     if ('manifest' in seen || !seen.missing) return 'not deleted: it is a complete backup'
-    const { leftovers } = await listBackups(store, cluster, new Map())
-    const left = leftovers.find(one => one.backup === backup)
+    const left = (await listFolders(store, cluster.name)).find(one => one.backup === backup && !one.written)
     if (left === undefined) return 'gone'
     if (Date.now() - left.lastWrite.getTime() < olderThan * 1000)
       return `not deleted: something was written to it at ${left.lastWrite.toISOString()}`

@@ -1,6 +1,6 @@
 // Decides which backups the retention rules keep, and why.
 import type { RetentionRules } from '../plan/actions.ts'
-import { takenAt } from '../store/manifest.ts'
+import { type Dated, oldestFirst } from '../store/order.ts'
 
 export interface RetentionDecision {
   readonly backup: string
@@ -12,17 +12,17 @@ export interface RetentionDecision {
 /**
  * Returns the oldest first. Removing a backup that isn't kept changes nothing for the others, so
  * prunes can be interrupted, repeated and run side by side.
- * @param counted names of backups that are known to be good
+ * @param counted backups that are known to be good
  */
 export function applyRetention(
-  counted: readonly string[],
+  counted: readonly Dated[],
   { keep, zone }: RetentionRules,
 ): readonly RetentionDecision[] {
-  const newestFirst = counted.toSorted().toReversed()
+  const newestFirst = counted.toSorted(oldestFirst).toReversed()
   const rules = [last(keep.last), ...periods(zone).map(({ name, of }) => each(name, keep[name], of))]
   return newestFirst
-    .map((backup, index) => {
-      const said = rules.map(rule => rule(backup))
+    .map(({ backup, takenAt }, index) => {
+      const said = rules.map(rule => rule(takenAt))
       const keeps = [
         ...said.flatMap(({ keeps: why }) => why ?? []),
         ...(index === 0 ? ['newest that is signed and verified'] : []),
@@ -34,7 +34,7 @@ export function applyRetention(
 }
 
 /** Called once for each backup, newest first. Says nothing if its rule is not used. */
-type RetentionRule = (backup: string) => { readonly keeps?: string; readonly not?: string }
+type RetentionRule = (takenAt: Date) => { readonly keeps?: string; readonly not?: string }
 
 function last(wanted: number): RetentionRule {
   let seen = 0
@@ -45,10 +45,10 @@ function last(wanted: number): RetentionRule {
   }
 }
 
-function each(name: string, wanted: number, of: (backup: string) => string): RetentionRule {
+function each(name: string, wanted: number, of: (takenAt: Date) => string): RetentionRule {
   const seen = new Set<string>()
-  return backup => {
-    const period = of(backup)
+  return takenAt => {
+    const period = of(takenAt)
     const isNewest = !seen.has(period)
     seen.add(period)
     if (isNewest && seen.size <= wanted) return { keeps: `${name} ${period}` }
@@ -61,17 +61,17 @@ function periods(zone: string) {
   const day = dayIn(zone)
   return [
     { name: 'daily', of: day },
-    { name: 'weekly', of: (backup: string) => weekOf(day(backup)) },
-    { name: 'monthly', of: (backup: string) => day(backup).slice(0, 7) },
-    { name: 'yearly', of: (backup: string) => day(backup).slice(0, 4) },
+    { name: 'weekly', of: (takenAt: Date) => weekOf(day(takenAt)) },
+    { name: 'monthly', of: (takenAt: Date) => day(takenAt).slice(0, 7) },
+    { name: 'yearly', of: (takenAt: Date) => day(takenAt).slice(0, 4) },
   ] as const
 }
 
-/** `2026-11-20`, from a backup's name. */
-function dayIn(zone: string): (backup: string) => string {
+/** `2026-11-20` */
+function dayIn(zone: string): (takenAt: Date) => string {
   const format = new Intl.DateTimeFormat('en-US', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
-  return backup => {
-    const parts = new Map(format.formatToParts(takenAt(backup)).map(({ type, value }) => [type, value]))
+  return takenAt => {
+    const parts = new Map(format.formatToParts(takenAt).map(({ type, value }) => [type, value]))
     return `${parts.get('year')?.padStart(4, '0')}-${parts.get('month')}-${parts.get('day')}`
   }
 }

@@ -1,16 +1,18 @@
 // Explains why a backup can't be restored, and suggests one that can.
 
-import { objectsFor, restorable } from '../backup/restorable.ts'
-import { DcosctlError } from '../base/errors.ts'
+import { DcosctlError, ifThere } from '../base/errors.ts'
 import { toOperatorError } from '../cli/operator-error.ts'
 import type { MadeFrom } from '../plan/types.ts'
+import { notes } from '../plan/words.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
+import { assessBackup, mayRestore, restorableFrom, formatDamagedObject } from '../store/assessment.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { WrongIdentity } from '../store/open-object.ts'
+import { lacksMajority, objectsFor } from '../store/restorable.ts'
 import { StoreError } from '../store/store.ts'
 import { type DamagedObject, damagedAmong } from '../store/verify-backup.ts'
 import { versionsNow } from '../survey/dcos-versions.ts'
-import { newestBackup } from '../survey/newest-backup.ts'
+import { catalogOf, newestBackup } from '../survey/newest-backup.ts'
 import { withOtherStores } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { parseOnly } from './options.ts'
@@ -26,14 +28,39 @@ export async function explainFailure(world: World, asked: Asked, backup: Manifes
   const store = await world.store()
   const { what } = parseOnly(asked.only)
   const damaged = await damagedAmong(store, world.file.cluster.name, backup, objectsFor(backup, what))
-  if (damaged.length === 0) return error
-  const ending = new DcosctlError('REFUSED', {
-    what: `Backup ${backup.backup} is damaged: ${damaged.map(sayDamage).join(', ')}.`,
+  return damaged.length === 0 ? error : suggestAnother(world, asked, damageError(backup, damaged, error), backup.backup)
+}
+
+const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], cause?: unknown): DcosctlError =>
+  new DcosctlError('REFUSED', {
+    what: `Backup ${backup} is damaged: ${damaged.map(formatDamagedObject).join(', ')}.`,
     state: 'Nothing was changed.',
-    next: [`see whether more of it is damaged:  dcosctl backup verify ${backup.backup}`],
-    cause: error,
+    next: [`see whether more of it is damaged:  dcosctl backup verify ${backup}`],
+    cause,
   })
-  return suggestAnother(world, asked, ending, backup.backup)
+
+/**
+ * Notes for the plan. A failed verification does not refuse: the object may have been repaired since, and the restore
+ * checks every byte that it reads. A key that may not list the store must still restore.
+ * @throws DcosctlError REFUSED if the store has lost what this restore needs
+ */
+export async function requireRestorable(world: World, asked: Asked, backup: Manifest): Promise<readonly string[]> {
+  const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
+  const entry = await (await ifThere(catalogOf(world), isDenied))?.get(backup.backup)
+  if (entry?.is !== 'whole') return []
+  const { what } = parseOnly(asked.only)
+  const needed = objectsFor(backup, what).map(({ name }) => name)
+  const lost = entry.lost.filter(({ object }) => needed.includes(object))
+  // Of several copies of the replicated logs, one is enough.
+  if (lost.length > 0 && lost.length === needed.length)
+    throw await suggestAnother(world, asked, damageError(backup, lost), backup.backup)
+  return notes(
+    entry.problem?.kind === 'damaged' && `The backup is damaged: ${entry.problem.why}.`,
+    entry.misdated !== undefined && 'The time in the name of the backup is wrong: see  dcosctl backup list',
+    (what === 'zookeeper' || what === 'path') &&
+      lacksMajority(backup) &&
+      `The backup ${restorableFrom(entry, 'path').but ?? 'may lack data'}.`,
+  )
 }
 
 /** Errors of the cluster have types of their own. */
@@ -44,11 +71,6 @@ function mayBeDamage(error: unknown): boolean {
   return !(error instanceof Error && toOperatorError(error) instanceof DcosctlError)
 }
 
-const sayDamage = ({ object, fault, saw, wanted }: DamagedObject): string => {
-  if (fault === 'missing') return `${object} is missing`
-  return fault === 'truncated' ? `${object} was cut short (${saw} of ${wanted})` : `${object} was changed`
-}
-
 /** Suggests the newest good backup that has what you want to restore. */
 export async function suggestAnother(
   world: World,
@@ -57,12 +79,11 @@ export async function suggestAnother(
   except?: string,
 ): Promise<unknown> {
   const { what } = parseOnly(asked.only)
-  const now = await versionsNow(world)
-  const unfit = (backup: Manifest) => {
-    const fits = backup.backup !== except && ['yes', 'depends'].includes(restorable(backup, what, now).can)
-    return fits ? undefined : { brief: 'unfit', why: `${what} can't be restored from it` }
-  }
-  const { newest } = await newestBackup(world, unfit)
+  const running = await versionsNow(world)
+  const { newest } = await newestBackup(
+    world,
+    one => one.backup !== except && mayRestore(assessBackup(one, { running }), what),
+  )
   const other = newest
     ? `restore the newest good backup instead:  ${commandFor(asked, newest.backup)}`
     : 'there is no other good backup that this can be restored from'

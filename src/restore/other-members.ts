@@ -1,8 +1,9 @@
 // Makes a restore stand out whose backup was taken from other machines than it restores into. Pure.
-import { membersIn } from '../backup/restorable.ts'
+
 import type { ClusterFile } from '../config/schema.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Manifest } from '../store/manifest.ts'
+import { membersIn } from '../store/restorable.ts'
 
 type Members = NonNullable<ReturnType<typeof membersIn>>
 

@@ -1,17 +1,17 @@
 // Plans a restore, from the command line or from a saved plan.
 
 import { resolve } from 'node:path'
-import { ofEnsembles } from '../backup/restorable.ts'
 import { DcosctlError, wrongUsage } from '../base/errors.ts'
 import { requireDcos } from '../cli/kinds.ts'
 import { whoami } from '../cli/whoami.ts'
 import { toStderr } from '../output/terminal.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, MadeFrom, RestoreMode } from '../plan/types.ts'
+import { ofEnsembles } from '../store/restorable.ts'
 import { isEnsemble } from '../world/kind.ts'
 import { inStore, withOtherStores } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
-import { explainFailure, suggestAnother } from './bad-backup.ts'
+import { explainFailure, requireRestorable, suggestAnother } from './bad-backup.ts'
 import { planMetronome } from './jobs/plan-metronome.ts'
 import { type Only, type Planner, parseAt, parseOnly } from './options.ts'
 import { withBothEnsembles } from './other-members.ts'
@@ -100,8 +100,10 @@ export async function planRestoreFrom(
         : withOtherStores(world, from.store, error)
     },
   )
-  const plan = await planners[only.what](world, backup, { ...options, accepted }).catch(async (error: unknown) => {
+  const doubts = await requireRestorable(world, from, backup)
+  const planned = await planners[only.what](world, backup, { ...options, accepted }).catch(async (error: unknown) => {
     throw await explainFailure(world, from, backup, error)
   })
+  const plan = { ...planned, notes: [...doubts, ...planned.notes] }
   return { ...withBothEnsembles(plan, backup, world.file), madeFrom: { ...from, backup: backup.backup } }
 }

@@ -33,7 +33,7 @@ interface Trusted {
 export async function trustedBackup(world: World, named: string, accepted: readonly Acceptance[]): Promise<Trusted> {
   const { cluster, encryption = 'none' } = world.file
   const store = await world.store()
-  const manifest = await readableBackup(store, cluster, named)
+  const manifest = await readableBackup(world, named)
   const signed = await whoSigned(store, cluster.name, manifest, await world.signing.trusted())
   const lacks = [...risksOf(signed), ...(encryption !== 'none' && isPlain(manifest) ? [plain] : [])]
   const refused = lacks.filter(({ accept }) => !accepted.some(({ what }) => what === accept))

@@ -1,9 +1,9 @@
 // Checks that the masters run the DC/OS version of the backup.
 
-import { fitsVersion } from '../backup/restorable.ts'
 import { versionsOfBackup } from '../backup/version-of-backup.ts'
 import { refused } from '../base/errors.ts'
 import type { Manifest } from '../store/manifest.ts'
+import { fitsVersion } from '../store/restorable.ts'
 import { askNode } from '../survey/node.ts'
 import { masterNames, type World } from '../world/world.ts'
 

@@ -1,6 +1,8 @@
 // Runs `dcosctl restore`, from a backup or from a saved plan.
-import { because, DcosctlError } from '../base/errors.ts'
+import { because, DcosctlError, Failed } from '../base/errors.ts'
+import { withTimeLimit } from '../base/time-limit.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
+import { mainStore } from '../config/schema.ts'
 import { sayEarlierStates } from '../diff/earlier-states.ts'
 import { refuseWhileLocked } from '../lock/session.ts'
 import { withWorld } from '../lock/with-world.ts'
@@ -9,7 +11,7 @@ import { planRestore, type RestoreFlags } from '../restore/plan-restore.ts'
 import { daysKeptAfterRestore, recordRestore } from '../store/restored.ts'
 import { isOutage } from '../survey/outage.ts'
 import type { ConfigFlag } from '../world/open-store.ts'
-import { inStore } from '../world/stores.ts'
+import { inStore, storeNames } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { releasingLeftovers } from './own-leftovers.ts'
 import { type PlanRunFlags, showOrRun } from './plan-and-run.ts'
@@ -39,13 +41,22 @@ export async function runRestore(
     const { backup, only, store } = from
     const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
     // A key that may only read must still restore.
-    const record = async () =>
-      recordRestore(await inStore(world, store).store(), plan.cluster.name, backup, only).catch(error =>
+    const recordIn = async (name: string) =>
+      recordRestore(await inStore(world, name).store(), plan.cluster.name, backup, only)
+    const record = async () => {
+      await recordIn(store ?? mainStore).catch(error =>
         command.tell(`Warning: prune may delete ${backup}, since its record can't be written: ${because(error)}`),
       )
+      // The other stores are often why this one is used. `backup copy` brings the record to those that miss it.
+      const others = storeNames(world).filter(name => name !== (store ?? mainStore))
+      const late = () => new Failed('no answer')
+      await Promise.allSettled(others.map(name => withTimeLimit(otherStoresTimeoutMs, recordIn(name), late)))
+    }
     return showOrRun(command, world, { ...plan, notes: [...plan.notes, note] }, flags, record)
   })
 }
+
+const otherStoresTimeoutMs = 5000
 
 /** For a backup that has nothing to bring back. */
 async function tellEarlierStates(

@@ -10,8 +10,10 @@ import { systemClock } from '../engine/system-clock.ts'
 import { type AcquiredLock, lockForChanges, lockForReading, lockOnDisks, noLock } from '../lock/acquire.ts'
 import { type LockWithSession, lockBoth } from '../lock/both.ts'
 import { openLockSession } from '../lock/session.ts'
+import { toStderr } from '../output/terminal.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
+import { backupTime, sayWrongClock } from '../survey/backup-time.ts'
 import type { World } from '../world/world.ts'
 import type { Session } from '../zookeeper/session/session.ts'
 import { type ExplainedRun, withAftermath } from './aftermath.ts'
@@ -46,10 +48,18 @@ function refuseUnreadable(plan: DcosPlan): void {
   }
 }
 
+/** The backup of a run gets the run's name. */
+async function startTimeOf(world: World, { stages }: DcosPlan): Promise<Date> {
+  if (!stages.some(({ id }) => id === 'backup')) return new Date()
+  const wrongClock = await sayWrongClock(world)
+  if (wrongClock !== undefined) toStderr(`Warning: ${wrongClock}\n`)
+  return backupTime(world)
+}
+
 /** @throws Claimed, Busy, DcosctlError; then nothing has changed */
 export async function startRun(world: World, plan: DcosPlan, flags: RunFlags): Promise<ExplainedRun> {
   refuseUnreadable(plan)
-  const run = newRunName(new Date(), randomBytes(2).toString('hex'))
+  const run = newRunName(await startTimeOf(world, plan), randomBytes(2).toString('hex'))
   const folder = runFolder(runsFolder(process.env, world.file.cluster.name), run)
   const journal = await createJournal(folder, systemClock)
   const interruption = listen()

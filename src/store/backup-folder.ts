@@ -1,8 +1,9 @@
 // Removes the folder of a backup, and says how long the store keeps it.
 import { ifThere } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
-import { type Cluster, recordKey, requestsAtOnce } from './backups.ts'
+import { type Cluster, requestsAtOnce } from './backups.ts'
 import { gathered, measure } from './bytes.ts'
+import { recordKey } from './folders.ts'
 import { manifestName } from './manifest.ts'
 import { isNotFound, type KeptUntil, type Store, StoreError } from './store.ts'
 

@@ -1,12 +1,39 @@
-// Records beside a backup that a restore has read it. Only its time in the store counts, and it only keeps: so it needs no signature.
-import { restoredKey } from './backups.ts'
-import { once } from './bytes.ts'
-import type { Store } from './store.ts'
+// Records beside a backup that a restore has read it. The record only keeps, so it needs no signature.
+import { z } from 'zod'
+import { collected, once } from './bytes.ts'
+import { restoredKey } from './folders.ts'
+import { isArchived, isNotFound, type Store } from './store.ts'
 
 export const daysKeptAfterRestore = 30
 
 /** @throws StoreError */
-export async function recordRestore(store: Store, cluster: string, backup: string, only: string): Promise<void> {
-  const record = { format: 'dcosctl-restored', version: 1, backup, only, at: new Date().toISOString() }
+export const recordRestore = (store: Store, cluster: string, backup: string, only: string): Promise<void> =>
+  write(store, cluster, backup, { only, at: new Date().toISOString() })
+
+/** Keeps the time: else each copy would keep the backup for another 30 days. @throws StoreError */
+export const copyRestored = (store: Store, cluster: string, backup: string, restored: Date): Promise<void> =>
+  write(store, cluster, backup, { firstWritten: restored.toISOString() })
+
+async function write(store: Store, cluster: string, backup: string, more: object): Promise<void> {
+  const record = { format: 'dcosctl-restored', version: 1, backup, ...more }
   await store.put(restoredKey(cluster, backup), once(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)))
+}
+
+const copy = z.object({ firstWritten: z.iso.datetime() })
+const maxRecordBytes = 16 * 1024
+
+/**
+ * When the restore was, by a store's clock: that of the restoring host may be wrong.
+ * @param written when this store received the record
+ * @throws StoreError
+ */
+export async function readRestored(store: Store, cluster: string, backup: string, written: Date): Promise<Date> {
+  try {
+    const bytes = await collected(await store.get(restoredKey(cluster, backup)), maxRecordBytes)
+    return new Date(copy.safeParse(JSON.parse(bytes.toString())).data?.firstWritten ?? written)
+  } catch (error) {
+    if (isNotFound(error) || isArchived(error) || error instanceof SyntaxError || error instanceof RangeError)
+      return written
+    throw error
+  }
 }

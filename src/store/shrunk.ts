@@ -1,29 +1,47 @@
-// Tells from two manifests whether much was lost between two backups.
+// Tells from manifests whether much was lost between backups. Pure.
 import type { Manifest } from './manifest.ts'
 
 /** The check, and its limit in percent. Our own. */
 export const shrinking = { id: 'backup-shrunk', usual: 50 }
 
+export type Figure = 'znodes' | 'apps'
+
 /** How many znodes and apps are in it, as far as its manifest says. */
-const sizesOf = ({ objects }: Manifest, bySnapshot = false) =>
-  objects.flatMap(({ content }): readonly (readonly [string, number])[] => {
-    if (content.kind === 'zookeeper-files')
-      return [['znodes', (bySnapshot ? undefined : content.znodes) ?? content.znodesInSnapshot]]
-    if (content.kind === 'zookeeper-znodes') return [['znodes', content.znodes]]
-    return content.kind === 'marathon-groups' && content.apps !== undefined ? [['apps', content.apps]] : []
-  })
+export const figuresIn = ({ objects }: Manifest, bySnapshot = false): ReadonlyMap<Figure, number> =>
+  new Map(
+    objects.flatMap(({ content }): readonly (readonly [Figure, number])[] => {
+      if (content.kind === 'zookeeper-files')
+        return [['znodes', (bySnapshot ? undefined : content.znodes) ?? content.znodesInSnapshot]]
+      if (content.kind === 'zookeeper-znodes') return [['znodes', content.znodes]]
+      return content.kind === 'marathon-groups' && content.apps !== undefined ? [['apps', content.apps]] : []
+    }),
+  )
 
-export const znodesIn = (manifest: Manifest): number | undefined => new Map(sizesOf(manifest)).get('znodes')
+export const znodesIn = (manifest: Manifest): number | undefined => figuresIn(manifest).get('znodes')
 
-/** `3 apps, 12 in BEFORE`; empty if it has not shrunk by more than the limit. */
-export function shrunkSince(before: Manifest, after: Manifest, limit = shrinking.usual): readonly string[] {
+export interface Loss {
+  readonly figure: Figure
+  /** The last backup that had more. */
+  readonly before: string
+  /** `3 apps, 12 in BEFORE` */
+  readonly says: string
+}
+
+/**
+ * Compares each figure with the last backup that has it: the night before a loss is often an outage.
+ * @param earlier newest first
+ */
+export function findLosses(after: Manifest, earlier: readonly Manifest[], limit = shrinking.usual): readonly Loss[] {
   // Without a quorum no server counts the znodes, so only the snapshots can be compared.
   const bySnapshot = after.objects.some(
     ({ content }) => content.kind === 'zookeeper-files' && content.atRest === true && content.znodes === undefined,
   )
-  const then = new Map(sizesOf(before, bySnapshot))
-  return sizesOf(after).flatMap(([what, now]) => {
-    const had = then.get(what) ?? 0
-    return (had - now) * 100 > had * limit ? [`${now} ${what}, ${had} in ${before.backup}`] : []
+  return [...figuresIn(after)].flatMap(([figure, now]) => {
+    const before = earlier.find(one => figuresIn(one).has(figure))
+    const had = (before && figuresIn(before, bySnapshot).get(figure)) ?? 0
+    if (!before || (had - now) * 100 <= had * limit) return []
+    return { figure, before: before.backup, says: `${now} ${figure}, ${had} in ${before.backup}` }
   })
 }
+
+export const hasShrunk = (before: Manifest, after: Manifest): boolean => findLosses(after, [before]).length > 0

@@ -1,5 +1,7 @@
 // Combines what is known about a backup with the result of another verification. Pure.
+import { type Manifest, sumsName } from './manifest.ts'
 import { type Verified, type VerifiedLevel, verifiedLevels } from './verified.ts'
+import type { DamagedObject } from './verify-backup.ts'
 
 export interface VerificationOutcome {
   readonly backup: string
@@ -33,6 +35,19 @@ export function verifiedAfter(before: Verified | undefined, outcome: Verificatio
 
 /** Characters. The full text was shown when it happened. */
 const mostWhy = 2000
+
+/** Released versions refuse a record with a new field, so the names of the objects are kept in this text. */
+export const formatFindings = (findings: readonly DamagedObject[]): string =>
+  findings.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
+
+/** The objects of the manifest that such a text names. All of them, if it was cut or names nothing that is known. */
+export function failedObjects(why: string, { objects }: Manifest): readonly string[] {
+  const all = objects.map(({ name }) => name)
+  const isNamed = (name: string) => `; ${why}`.includes(`; ${name}: `)
+  const named = all.filter(isNamed)
+  const isUnderstood = named.length > 0 || isNamed(sumsName) || why.includes(': surplus: ')
+  return isUnderstood && why.length < mostWhy ? named : all
+}
 
 /** The highest level reached, and when. */
 export function highestOf({ reached }: Verified): { readonly level: VerifiedLevel; readonly at: string } | undefined {

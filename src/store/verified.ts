@@ -1,8 +1,9 @@
 // Stores what `verify` found, in a file beside the backup, whose manifest never changes.
 import { z } from 'zod'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
-import { type Cluster, recordKey } from './backups.ts'
+import type { Cluster } from './backups.ts'
 import { collected, once } from './bytes.ts'
+import { recordKey } from './folders.ts'
 import { isBackupId } from './manifest.ts'
 import { type Signed, type Signer, signature, signedBy } from './signed.ts'
 import { isArchived, isNotFound, type Store } from './store.ts'

@@ -4,12 +4,11 @@ import { decrypterFor } from '../config/identity-file.ts'
 import { listRuns, runsFolder } from '../engine/runs.ts'
 import type { LostAgent } from '../formats/replicated-log/registry.ts'
 import { parseRegistry } from '../mesos/registry.ts'
-import { newestFirst } from '../store/backups.ts'
 import { collected } from '../store/bytes.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { openObject } from '../store/open-object.ts'
-import { whoSigned } from '../store/signed.ts'
 import { largestAnswer, type World } from '../world/world.ts'
+import { catalogOf } from './newest-backup.ts'
 
 /** Addresses by id. */
 type Hosts = ReadonlyMap<string, string>
@@ -41,17 +40,14 @@ export async function hostsInBackups(
   agents: readonly LostAgent[],
   identity: string | undefined,
 ): Promise<Hosts> {
-  const store = await world.store()
-  const trusted = await world.signing.trusted()
   const hosts = new Map<string, string>()
   let unknown = agents
-  for await (const seen of newestFirst(store, world.file.cluster)) {
+  for await (const seen of (await catalogOf(world)).newestFirst()) {
     if (unknown.length === 0) break
-    if (seen.is !== 'whole') continue
+    if (seen.is !== 'whole' || seen.signed.by !== 'trusted') continue
     const { manifest } = seen
     const wanted = unknown.filter(({ since }) => manifest.started < since)
     if (wanted.length === 0) continue
-    if ((await whoSigned(store, world.file.cluster.name, manifest, trusted)).by !== 'trusted') continue
     for (const { id, hostname } of await agentsInBackup(world, manifest, identity)) hosts.set(id, hostname)
     unknown = unknown.filter(agent => !wanted.includes(agent))
   }

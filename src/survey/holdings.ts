@@ -2,13 +2,11 @@
 
 import { refused } from '../base/errors.ts'
 import type { Absent, Holdings, Leads, Optional } from '../cluster/facts.ts'
+import { genconfServe, hasNone, noBootstrapHost } from '../cluster/omissions.ts'
 import { byRank } from '../cluster/ranks.ts'
 import {
   genconfScript,
-  genconfServe,
-  hasNone,
   masterHoldsScript,
-  noBootstrapHost,
   readGenconf,
   readMasterHolds,
 } from '../dcos/holdings.ts'

@@ -14,9 +14,9 @@ import { diffStates } from '../formats/zookeeper/diff-states.ts'
 import { isInSubtree } from '../inspect/subtree.ts'
 import { progressLine } from '../output/progress-line.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { examineBackups } from '../store/evidence.ts'
 import { type Manifest, manifestDigest } from '../store/manifest.ts'
 import type { Store } from '../store/store.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import { verifyOne } from '../verify/verify-one.ts'
 import { verificationText } from '../verify/verify-text.ts'
 import type { World } from '../world/world.ts'
@@ -38,19 +38,16 @@ export async function planSignAll(
 ): Promise<DcosPlan | undefined> {
   const store = await world.store()
   const { cluster } = world.file
-  const { whole, examined } = await examineBackups(store, cluster, await world.signing.trusted())
-  const signed = new Map(examined.map(one => [one.backup, one.signed]))
-  const isSigned = ({ backup }: Manifest) => signed.get(backup)?.by === 'trusted'
-  const unsigned = whole.filter(({ backup }) => signed.get(backup)?.by === 'nobody')
+  const { assessed } = await (await catalogOf(world)).all()
   const line = progressLine(process.stderr)
   const good = await withScratchFolder(0, async folder => {
     const compare = comparer(world, store, identity, folder, line.show)
     const found: Manifest[] = []
-    for (const manifest of unsigned) {
-      const { backup } = manifest
+    for (const [at, { backup, manifest, signed }] of assessed.entries()) {
+      if (signed.by !== 'nobody') continue
       const asked = { level: 'decoded', identity, drillOn: undefined, zookeeperHome: undefined, record: false } as const
       const verified = await verifyOne(world, store, backup, asked, line.show)
-      const next = whole.find(other => other.backup > backup && isSigned(other))?.backup
+      const next = assessed.slice(at).find(other => other.signed.by === 'trusted')?.backup
       const differs = verified.findings.length > 0 ? undefined : await compare(backup, next)
       line.close()
       tell([verificationText(verified), ...(differs ?? [])].join('\n'))

@@ -1,6 +1,5 @@
 // The steps that an upgrade adds to its first backup: a second one, and copies of both.
 import { randomBytes } from 'node:crypto'
-import { sayGaps } from '../backup/gaps.ts'
 import { takeBackup } from '../backup/take-backup.ts'
 import { planOfWay } from '../backup/ways.ts'
 import { Failed } from '../base/errors.ts'
@@ -13,9 +12,11 @@ import type { PartId } from '../plan/types.ts'
 import { runName } from '../plan/values.ts'
 import { backupFolder, deleteLeftover } from '../store/backup-folder.ts'
 import { readManifest } from '../store/backups.ts'
-import { examineBackups } from '../store/evidence.ts'
-import { whyUnreliable } from '../store/reliable.ts'
+import { sayGaps } from '../store/gaps.ts'
+import { backupProblem } from '../store/newest-good.ts'
 import type { Store } from '../store/store.ts'
+import { backupTime } from '../survey/backup-time.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import type { Does } from '../world/does.ts'
 import { plannedStore } from '../world/planned-store.ts'
 import type { World } from '../world/world.ts'
@@ -37,7 +38,7 @@ export const takeSecondBackup: Does<'take-second-backup'> = {
       await deleteLeftover(store, backupFolder(world.file.cluster, earlier))
     }
     const planned = await planNow(world, action)
-    const name = newRunName(new Date(), randomBytes(2).toString('hex'))
+    const name = newRunName(await backupTime(world), randomBytes(2).toString('hex'))
     await context.recordName?.(name)
     await takeBackup.perform(planned, world, { ...context, run: name })
     return checkBackup(world, store, name)
@@ -65,13 +66,12 @@ async function planNow(world: World, { store, encryption }: ActionOf<'take-secon
 
 /** Returns the evidence. @throws Failed unless this very backup is good and complete */
 async function checkBackup(world: World, store: Store, name: string): Promise<string> {
-  const { examined } = await examineBackups(store, world.file.cluster, await world.signing.trusted())
-  const entry = examined.find(({ backup }) => backup === name)
-  if (!entry) throw new Failed(`${name} is not in the store, or its manifest can't be read`)
-  const problem = whyUnreliable(entry, new Date())
-  if (problem) throw new Failed(`${name}: ${problem.why}`)
-  const gaps = sayGaps(entry.manifest)
-  if (gaps.length > 0) throw new Failed(gaps.join(' '))
+  const catalog = await catalogOf({ ...world, store: async () => store }, { now: await backupTime(world) })
+  const entry = await catalog.get(name)
+  if (!entry || entry.is === 'foreign') throw new Failed(`${name} is not in the store`)
+  const problem = backupProblem(entry)
+  if (problem || entry.is !== 'whole') throw new Failed(`${name}: ${problem?.why}`)
+  if (entry.gaps.length > 0) throw new Failed(sayGaps(entry.manifest).join(' '))
   return `backup ${name}: ${entry.manifest.objects.length} objects, read back and verified`
 }
 
@@ -87,9 +87,7 @@ export const copyBackupOfRun: Does<'copy-backup'> = {
       if (seen.missing && takenBy !== undefined) return noBackup
       throw new Failed(`${name} can't be read: ${seen.problem}`)
     }
-    // Not to a store that was added since: the plan did not show it.
-    const copies = Object.fromEntries(Object.entries(world.file.copies ?? {}).filter(([store]) => to.includes(store)))
-    const { what } = sayFailedCopies(await copyNewBackup({ ...world, file: { ...world.file, copies } }, seen.manifest))
+    const { what } = sayFailedCopies(await copyNewBackup(world, seen.manifest, to))
     if (what.length > 0) throw new Failed(what.join(' '))
     return `backup ${name}`
   },

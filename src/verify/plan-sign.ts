@@ -27,7 +27,7 @@ export async function planSign(
 ): Promise<DcosPlan | undefined> {
   const store = await world.store()
   const { cluster } = world.file
-  const manifest = await readableBackup(store, cluster, named)
+  const manifest = await readableBackup(world, named)
   const { backup } = manifest
   const signed = await whoSigned(store, cluster.name, manifest, await world.signing.trusted())
   if (signed.by === 'trusted') return undefined

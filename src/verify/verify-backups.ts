@@ -1,7 +1,6 @@
 // Runs `backup verify` for one backup or all.
 
 import { chosenName, noBackup } from '../backup/find-backup.ts'
-import { everyRestorable } from '../backup/restorable.ts'
 import { sayRestorable } from '../backup/restorable-text.ts'
 import { prepareSignature } from '../backup/signature-notes.ts'
 import { versionsOfBackup } from '../backup/version-of-backup.ts'
@@ -12,18 +11,19 @@ import { refuseWhileBusy } from '../lock/session.ts'
 import { Busy } from '../lock/zookeeper/errors.ts'
 import { progressLine } from '../output/progress-line.ts'
 import { toStderr } from '../output/terminal.ts'
+import { assessBackup } from '../store/assessment.ts'
 import { backupFolder } from '../store/backup-folder.ts'
-import { examineBackups } from '../store/evidence.ts'
 import { isBackupId } from '../store/manifest.ts'
 import { WrongIdentity } from '../store/open-object.ts'
 import { isArchived } from '../store/store.ts'
 import type { VerifiedLevel } from '../store/verified.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import { nodeWord } from '../world/kind.ts'
 import { inEveryStore } from '../world/stores.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { oldestVerifiedFirst } from './verify-all.ts'
-import { type VerifiedOne, type VerifyRequest, verifyOne } from './verify-one.ts'
-import { type Restores, verificationError, verificationJson, verificationText } from './verify-text.ts'
+import { type VerifyRequest, verifyOne } from './verify-one.ts'
+import { type VerifiedAndAssessed, verificationError, verificationJson, verificationText } from './verify-text.ts'
 
 interface VerifyFlags extends Omit<VerifyRequest, 'level' | 'identity'> {
   readonly level: 'stored' | 'decoded'
@@ -88,14 +88,14 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   const store = await world.store()
   const { cluster } = world.file
   const names = flags.all
-    ? oldestVerifiedFirst(await examineBackups(store, cluster, await world.signing.trusted()), asked.level)
-    : [await chosenName(store, cluster, named)]
+    ? oldestVerifiedFirst(await (await catalogOf(world)).all(), asked.level)
+    : [await chosenName(world, named)]
   if (names.length === 0) throw noBackup(store, cluster) // Verifying nothing is no success.
   const until =
     performance.now() + 1000 * (flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within))
   if (flags.record) await prepareSignature(world, text => toStderr(`${text}\n`))
   const running = versionsOfMasters(world.file)
-  const done: (VerifiedOne & Restores)[] = []
+  const done: VerifiedAndAssessed[] = []
   const archived: string[] = []
   const line = progressLine(process.stderr)
   try {
@@ -115,9 +115,13 @@ export async function verifyBackups(world: World, named: string | undefined, fla
         archived.push(backup)
         continue
       }
-      const { manifest } = one
+      const { manifest, signed, verification } = one
       const taken = manifest && (await versionsOfBackup(world, manifest, flags.identity))
-      done.push({ ...one, restores: manifest ? everyRestorable(manifest, await running, taken) : [] })
+      const versions = { running: await running, taken }
+      done.push({
+        ...one,
+        assessment: manifest && signed && assessBackup({ manifest, signed, verification }, versions),
+      })
       if (one.unrecorded !== undefined)
         toStderr(`Warning: the result for ${backup} could not be saved: ${one.unrecorded}\n`)
     }
@@ -128,7 +132,8 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   const left = names.length - done.length - archived.length
   const texts = [
     ...done.map(one => {
-      if (one.findings.length === 0) return [verificationText(one), ...sayRestorable(one.restores)].join('\n')
+      if (one.assessment && one.findings.length === 0)
+        return [verificationText(one), ...sayRestorable(one.assessment)].join('\n')
       return flags.all ? `${one.backup}:\n${verificationText(one)}` : verificationText(one)
     }),
     ...archived.map(backup => `${backup} is archived, and was not verified.`),

@@ -9,8 +9,8 @@ import { hasKind, type Manifest } from '../store/manifest.ts'
 import type { Decrypt } from '../store/open-object.ts'
 import { type Signed, whoSigned } from '../store/signed.ts'
 import { type Store, StoreError } from '../store/store.ts'
-import { readVerified, recordVerified, type VerifiedLevel, verifiedLevels } from '../store/verified.ts'
-import { type VerificationOutcome, verifiedAfter } from '../store/verified-after.ts'
+import { readVerified, recordVerified, type Verified, type VerifiedLevel, verifiedLevels } from '../store/verified.ts'
+import { formatFindings, verifiedAfter } from '../store/verified-after.ts'
 import { type DamagedObject, type Verification, verifyBackup } from '../store/verify-backup.ts'
 import { idInZookeeper } from '../world/kind.ts'
 import type { World } from '../world/world.ts'
@@ -41,6 +41,8 @@ export interface VerifiedOne extends Verification {
   readonly drilled: Drilled | undefined
   /** Why the result could not be saved. */
   readonly unrecorded: string | undefined
+  /** This result together with earlier ones, whether it is saved or not. */
+  readonly verification: Verified
 }
 
 export type Say = (text: string) => void
@@ -71,12 +73,13 @@ export async function verifyOne(
           verifyDeep(world, store, manifest, folder, { asked, decrypt, say }),
         )
       : await verifyFlat(store, cluster.name, backup, isEncrypted, { asked, decrypt, say })
-  const unrecorded = asked.record && manifest ? await record(world, store, found, asked.level) : undefined
+  const verification = await withEarlierResults(world, store, found, asked.level)
+  const unrecorded = asked.record && manifest ? await record(world, store, verification) : undefined
   const signed = manifest && (await whoSigned(store, cluster.name, manifest, await world.signing.trusted()))
-  return { ...found, signed, unrecorded }
+  return { ...found, signed, unrecorded, verification }
 }
 
-type Found = Omit<VerifiedOne, 'unrecorded' | 'signed'>
+type Found = Omit<VerifiedOne, 'unrecorded' | 'signed' | 'verification'>
 
 interface How {
   readonly asked: VerifyRequest
@@ -213,28 +216,25 @@ function reachedOf(findings: readonly DamagedObject[], asked: VerifiedLevel): Ve
   return verifiedLevels[verifiedLevels.indexOf(failed) - 1]
 }
 
-/** Returns why it could not be saved: a read-only store is no fault of the backup. */
-async function record(
+async function withEarlierResults(
   { file: { cluster }, signing }: World,
   store: Store,
-  found: Found,
+  { backup, findings, reached, manifest }: Found,
   asked: VerifiedLevel,
-): Promise<string | undefined> {
-  const { backup, findings, reached } = found
+): Promise<Verified> {
+  const before = manifest && (await readVerified(store, cluster, backup, await signing.trusted()))
   const level = lowest(findings, asked)
-  const outcome: VerificationOutcome = {
-    backup,
-    clusterId: cluster.id,
-    at: new Date().toISOString(),
-    reached,
-    failed: level && { level, why: findings.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ') },
-  }
+  const failed = level && { level, why: formatFindings(findings) }
+  // Our signature must not vouch for a record of somebody we don't trust.
+  const known = before?.signed.by === 'trusted' ? before : undefined
+  return verifiedAfter(known, { backup, clusterId: cluster.id, at: new Date().toISOString(), reached, failed })
+}
+
+/** Returns why it could not be saved: a read-only store is no fault of the backup. */
+async function record({ file, signing }: World, store: Store, verification: Verified): Promise<string | undefined> {
   try {
-    const before = await readVerified(store, cluster, backup, await signing.trusted())
-    // Our signature must not vouch for a record of somebody we don't trust.
-    const known = before?.signed.by === 'trusted' ? before : undefined
     const own = await signing.ownKey()
-    await recordVerified(store, cluster.name, verifiedAfter(known, outcome), own.is === 'usable' ? own.key : 'nobody')
+    await recordVerified(store, file.cluster.name, verification, own.is === 'usable' ? own.key : 'nobody')
     return undefined
   } catch (error) {
     if (!(error instanceof StoreError)) throw error

@@ -1,11 +1,11 @@
 // Describes the result of a verification.
 
-import type { everyRestorable } from '../backup/restorable.ts'
 import { DcosctlError } from '../base/errors.ts'
 import { table } from '../cli/table.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized, oneLine } from '../output/one-line.ts'
+import type { Assessment } from '../store/assessment.ts'
 import { saySigned } from '../store/signed.ts'
 import type { VerifiedOne } from './verify-one.ts'
 
@@ -86,13 +86,16 @@ function trustError(where: string, all: readonly VerifiedOne[]): DcosctlError | 
   })
 }
 
-export interface Restores {
-  readonly restores: ReturnType<typeof everyRestorable>
+export interface VerifiedAndAssessed extends VerifiedOne {
+  /** Undefined if the manifest can't be read. */
+  readonly assessment: Assessment | undefined
 }
 
-export function verificationJson({ manifest: _, zookeeper, drilled, ...one }: VerifiedOne & Restores) {
+export function verificationJson(verified: VerifiedAndAssessed) {
+  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...one } = verified
   return {
     ...one,
+    restores: assessment?.restores ?? [],
     well: one.findings.length === 0 && one.signed?.by === 'trusted',
     ...(zookeeper
       ? {

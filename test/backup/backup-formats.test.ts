@@ -10,13 +10,13 @@ import { expect, test } from 'vitest'
 import { takeBackup } from '../../src/backup/take-backup.ts'
 import { zookeeperCopyScript } from '../../src/formats/zookeeper/hot-copy.ts'
 import type { PlannedObject } from '../../src/plan/actions.ts'
-import { listBackups } from '../../src/store/backups.ts'
 import type { Content } from '../../src/store/content.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { recordedLog } from '../formats/replicated-log/fixtures.ts'
 import { hotCopy, unpackedFixture } from '../formats/zookeeper/run-hot-copy.ts'
 import { scratch } from '../scratch.ts'
+import { listBackups } from '../store/list-backups.ts'
 
 /** The last transaction of the recorded files that are used here. */
 const lastZxid = 0x20000028fn

@@ -1,12 +1,14 @@
 // A backup that lacks something says so, and does not push out the last one that has it.
+
 import { expect, test } from 'vitest'
-import { gapsOf } from '../../src/backup/gaps.ts'
-import { decideRetention } from '../../src/prune/prunable.ts'
+import { decideRetention } from '../../src/prune/decide.ts'
 import { copyAndReview } from '../../src/schedule/nightly/shortfall.ts'
+import { gapsOf } from '../../src/store/gaps.ts'
 import type { Manifest } from '../../src/store/manifest.ts'
 import { fakeWorld } from '../fake-world.ts'
 import fc from '../fast-check.ts'
 import { backupAt } from '../store/history.ts'
+import { assessed } from '../store/list-backups.ts'
 import { freshStore, writeSample } from '../store/sample-backup.ts'
 
 const rules = { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' }
@@ -34,11 +36,11 @@ test('what releases left out on purpose is no gap', () => {
 })
 
 test('a gap ends the backup with 3, and prints a cron line that still prunes', async () => {
-  const [whole, lacking] = nights((await writeSample(freshStore())).manifest, [[], ['marathon-groups']])
+  const [whole, lacking] = nights((await writeSample(freshStore(), { readBack: true })).manifest, [[], ['marathon-groups']])
   const { file } = fakeWorld({ file: { retention: rules } }).world
 
-  expect(await copyAndReview(file, {}, whole)).toBeUndefined()
-  expect(await copyAndReview(file, {}, lacking)).toMatchObject({
+  expect(await copyAndReview(file, {}, whole && assessed(whole))).toBeUndefined()
+  expect(await copyAndReview(file, {}, lacking && assessed(lacking))).toMatchObject({
     exitCode: 3,
     message: 'Backup 2026-11-11T020000Z-7f3a lacks marathon-groups: it is down.',
     state: expect.stringContaining('nothing is pruned'),
@@ -47,9 +49,16 @@ test('a gap ends the backup with 3, and prints a cron line that still prunes', a
 })
 
 test('whatever the nights lack, pruning keeps the newest of each part and nothing more, and may be repeated', async () => {
-  const { manifest } = await writeSample(freshStore())
+  const { manifest } = await writeSample(freshStore(), { readBack: true })
   const kinds = ['marathon-groups', 'mesos-registry']
-  const keptOf = (all: readonly Manifest[]) => all.filter((_, index) => decideRetention(all, rules)[index]?.isKept)
+  const keptOf = (all: readonly Manifest[]) => {
+    const { decisions } = decideRetention(
+      all.map(one => assessed(one)),
+      rules,
+      new Date(),
+    )
+    return all.filter((_, index) => decisions[index]?.isKept)
+  }
 
   fc.assert(
     fc.property(fc.array(fc.subarray(kinds), { minLength: 1, maxLength: 6 }), lacking => {

@@ -4,17 +4,16 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { beforeEach, expect, test } from 'vitest'
-import { everyRestorable } from '../../src/backup/restorable.ts'
 import { sayLimits } from '../../src/backup/restorable-text.ts'
 import { takeBackup } from '../../src/backup/take-backup.ts'
 import { planRestore } from '../../src/restore/plan-restore.ts'
-import { listBackups } from '../../src/store/backups.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { hasKind } from '../../src/store/manifest.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { fixture, recordedLog } from '../formats/replicated-log/fixtures.ts'
 import { objectAt, parseJson } from '../lab/services/json.ts'
 import { scratch } from '../scratch.ts'
+import { assessed, listBackups } from '../store/list-backups.ts'
 
 const current = 'replicated_log.tar.gz'
 const outdated = 'replicated_log_outdated.tar.gz'
@@ -70,7 +69,9 @@ async function taken() {
   const object = manifest?.objects.find(each => hasKind(each, 'replicated-logs'))
   if (!manifest || !object) throw new Error('there is no backup of the logs')
   const limits = sayLimits(
-    everyRestorable(manifest, ['2.1.1'], ['2.1.1']).filter(({ what }) => what === 'replicated-log'),
+    assessed(manifest, { running: ['2.1.1'], taken: ['2.1.1'] }).restores.filter(
+      ({ what }) => what === 'replicated-log',
+    ),
   )
   return { manifest, name: object.name, content: object.content, limits, said: said.join('\n') }
 }

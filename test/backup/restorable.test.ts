@@ -15,6 +15,7 @@ import { versionsNow } from '../../src/survey/dcos-versions.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { ownKey } from '../signing.ts'
 import { contentOf } from '../store/content-of.ts'
+import { assessed } from '../store/list-backups.ts'
 import { circumstances, tarOf } from '../store/sample-backup.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'dcosctl-restorable-'))
@@ -39,13 +40,10 @@ async function take(backup: string, ...versions: readonly string[]): Promise<Man
 const older = await take('2026-11-19T020000Z-1111', '2.1.1', '2.1.1')
 const newer = await take('2026-11-20T020000Z-2222', '2.2.1', '2.2.1')
 const between = await take('2026-11-19T120000Z-3333', '2.1.1', '2.2.1')
-const signed = { by: 'nobody' } as const
 const listed = (backups: readonly Manifest[], running: readonly string[]) => {
   const none = { archived: [], damaged: [], foreign: [], leftovers: [] }
   const now = new Date('2026-11-21T02:00:00Z')
-  const evidence = { signed, written: now, verified: undefined, isReadBack: true, hasArchivedObjects: false }
-  const examined = backups.map(manifest => ({ ...evidence, manifest, backup: manifest.backup }))
-  return backupTable({ ...none, whole: backups, examined }, running, now).replaceAll('\n  ', ' ')
+  return backupTable({ ...none, assessed: backups.map(one => assessed(one, { running })) }, now).replaceAll('\n  ', ' ')
 }
 const tooOld = 'was taken from DC/OS 2.1.1, but the masters run 2.2.1'
 
@@ -60,8 +58,8 @@ test('after an upgrade an older backup restores parts, a newer one all, and a re
   expect(list).toContain(
     `parts: ZooKeeper as a whole and the replicated logs can't be restored now: the backup ${tooOld}.`,
   )
-  expect(backupText(older, signed, undefined, running)).toContain(tooOld)
-  expect(backupText(newer, signed, undefined, running)).toContain('Everything in it can be restored now.')
+  expect(backupText(assessed(older, { running }))).toContain(tooOld)
+  expect(backupText(assessed(newer, { running }))).toContain('Everything in it can be restored now.')
   const refused = planRestore(fake.world, older.backup, { only: 'zookeeper', how: 'merge' })
   await expect(refused).rejects.toThrow(`${older.backup} ${tooOld}`)
 })
@@ -71,14 +69,12 @@ test('without a cluster each says into which version it can be restored', () => 
 
   expect(list).toMatch(/^2026-11-19T020000Z-1111 .* 2\.1\.1 +stored/m)
   expect(list).toContain('2.1.1: ZooKeeper as a whole and the replicated logs can be restored only into DC/OS 2.1.1.')
-  expect(backupText(newer, signed, undefined, [])).toContain('only into DC/OS 2.2.1.')
+  expect(backupText(assessed(newer))).toContain('only into DC/OS 2.2.1.')
 })
 
 test('one that was taken in the middle of an upgrade fits neither version', () => {
   for (const running of [['2.1.1'], ['2.2.1'], []])
-    expect(backupText(between, signed, undefined, running)).toContain(
-      'in the middle of an upgrade, from DC/OS 2.1.1 and',
-    )
+    expect(backupText(assessed(between, { running }))).toContain('in the middle of an upgrade, from DC/OS 2.1.1 and')
 })
 
 test('a manifest that does not name the version leaves it to the files of a master; damaged ones say nothing', async () => {

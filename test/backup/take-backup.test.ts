@@ -8,12 +8,12 @@ import { beforeEach, describe, expect, test } from 'vitest'
 import { takeBackup } from '../../src/backup/take-backup.ts'
 import type { StepContext } from '../../src/engine/ports.ts'
 import type { Action, PlannedObject } from '../../src/plan/actions.ts'
-import { listBackups } from '../../src/store/backups.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import { signatureName } from '../../src/store/manifest.ts'
 import { type Store, StoreError } from '../../src/store/store.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'
+import { listBackups } from '../store/list-backups.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
 const registry: PlannedObject = { name: 'mesos/registry.json', what: 'mesos-registry', from: 'm1' }

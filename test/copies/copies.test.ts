@@ -8,7 +8,6 @@ import { brokenRules } from '../../src/config/rules.ts'
 import { copyMissing } from '../../src/copies/copy.ts'
 import { backupList } from '../../src/copies/list.ts'
 import { pruneStores } from '../../src/schedule/nightly/prune.ts'
-import { listBackups } from '../../src/store/backups.ts'
 import { once } from '../../src/store/bytes.ts'
 import { copyBackup } from '../../src/store/copy-backup.ts'
 import type { Store } from '../../src/store/store.ts'
@@ -17,6 +16,7 @@ import { fakeWorld } from '../fake-world.ts'
 import { signingInTests } from '../signing.ts'
 import { keys } from '../store/conformance.ts'
 import { backupAt, takeBackupAt } from '../store/history.ts'
+import { listBackups } from '../store/list-backups.ts'
 import { cluster, freshStore, writeSample } from '../store/sample-backup.ts'
 
 const days = ['2026-11-20T02', '2026-11-21T02', '2026-11-22T02']
@@ -36,7 +36,7 @@ async function twoStores(last = 3) {
 const contents = async (store: Store) =>
   (await keys(store, '')).map(key => [key, readFileSync(join(store.where, key), 'hex')])
 const damage = (store: Store, backup: string) =>
-  writeFileSync(join(store.where, 'orchard', backup, 'mesos/state.json.zst'), 'x')
+  writeFileSync(join(store.where, 'orchard', backup, 'mesos/state.json.zst'), 'x'.repeat(15)) // as long as before
 
 test('the list names what the second store lacks; copy brings the same bytes there, once', async () => {
   const { main, offsite, world, copy } = await twoStores()
@@ -113,7 +113,7 @@ test.for([
     ],
   })
   const { text } = await backupList(world, undefined)
-  expect(text).toContain(`Damaged: ${third}: the store has lost mesos/state.json.zst`)
+  expect(text).toContain(`Damaged: ${third}: mesos/state.json.zst `)
   expect(text).toContain(`Store main lacks a good copy of ${third}`)
 })
 

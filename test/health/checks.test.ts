@@ -72,7 +72,9 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
   'apps-placed': { queued: [{ id: '/large', since: ago(11), waits: 'for-offers' }] },
   'apps-stay-up': { queued: [{ id: '/loop', since: ago(1), waits: 'after-failures' }] },
   'backup-fresh': { backup: undefined },
-  'backup-intact': { damagedBackups: ['2026-11-20T020000Z-7f3a'] },
+  'backup-intact': {
+    damagedBackups: [{ backup: '2026-11-20T020000Z-7f3a', kind: 'damaged', brief: 'damaged', why: 'a is missing' }],
+  },
   'backup-complete': { backup: manifestOf({ absent: [{ what: 'bootstrap genconf', why: 'no bootstrap host' }] }) },
   'replicated-logs-whole': {
     backup: manifestOf({

@@ -1,4 +1,5 @@
 // A cluster as the health checks observe it: healthy until a test says otherwise. Nothing in it is a real service.
+
 import type { NodeHost } from '../../src/dcos/node-host.ts'
 import { zookeeperTransactions } from '../../src/dcos/service-data.ts'
 import type { Observed } from '../../src/health/observed.ts'
@@ -8,6 +9,7 @@ import type { Manifest } from '../../src/store/manifest.ts'
 import { parseMntr } from '../../src/zookeeper/session/four-letter.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { contentOf } from '../store/content-of.ts'
+import { assessed } from '../store/list-backups.ts'
 
 /** What a test says of the cluster: answers of real servers, shortened. */
 export interface Seen extends Omit<Answers, 'masterHosts'> {
@@ -194,7 +196,7 @@ export function observed(seen: Seen): Observed {
     apps: async () => seen.apps,
     deployments: async () => seen.deployments,
     queued: async () => seen.queued,
-    newestBackups: async () => [backup ?? [], seen.backupBefore ?? []].flat(),
+    newestBackups: async () => [backup ?? [], seen.backupBefore ?? []].flat().map(one => assessed(one)),
     damagedBackups: async () => seen.damagedBackups,
     backupPlace: async () => seen.backupPlace,
     answeringAnybody: async () => seen.answeringAnybody,

@@ -7,7 +7,6 @@ import type { StepContext } from '../../src/engine/ports.ts'
 import type { Action } from '../../src/plan/actions.ts'
 import { planPrune, pruneTable } from '../../src/prune/plan.ts'
 import { performers } from '../../src/runs/actions.ts'
-import { listBackups } from '../../src/store/backups.ts'
 import { gathered, once } from '../../src/store/bytes.ts'
 import { directoryStore } from '../../src/store/directory.ts'
 import type { Store } from '../../src/store/store.ts'
@@ -19,6 +18,7 @@ import { ownKey, trusted } from '../signing.ts'
 import { keys } from '../store/conformance.ts'
 import { doubleStore } from '../store/double-store.ts'
 import { backupAt, takeBackupAt } from '../store/history.ts'
+import { listBackups } from '../store/list-backups.ts'
 
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
 const now = new Date('2026-11-25T12:00:00Z')
@@ -120,6 +120,7 @@ delete 2026-11-22T020000Z-7f3a 3 d       not among the last 1; daily: a newer
 keep   2026-11-22T140000Z-7f3a 2 d       last 1; daily 2026-11-22; newest that
                                          is signed and verified
 
+Before anything is deleted, dcosctl reads back 2026-11-22T140000Z-7f3a.
 2026-11-20T020000Z-7f3a is kept: its manifest is damaged: its bytes do not have the digest that its last line says: it is damaged or was cut off.
 2026-11-19T020000Z-7f3a is kept: it belongs to cluster ffffffff-0000-4000-8000-00000000cafe.
 `)
@@ -152,8 +153,9 @@ describe('the newest backup that counts', () => {
     await prune(worldOf(store, { last: 1 }))
 
     expect(plan.notes).toEqual([
-      expect.stringContaining(`${newest} is kept, and the rules ignore it`),
-      expect.stringContaining('dcosctl backup sign NAME'),
+      expect.stringMatching(/^Before anything is deleted/),
+      expect.stringContaining(`${newest} is damaged. It is kept, and the rules ignore it`),
+      expect.stringContaining('dcosctl backup remove NAME'),
     ])
     expect(await left()).toEqual([backupAt('2026-11-22T02'), newest])
   })
@@ -342,6 +344,7 @@ describe('in a bucket', () => {
     await prune(world)
 
     expect(plan.notes).toEqual([
+      expect.stringMatching(/^Before anything is deleted/),
       expect.stringMatching(/^bucket backups keeps old versions: .* cost money until a lifecycle rule/),
     ])
     expect(await left(bucket)).toEqual([backupAt('2026-11-21T02'), backupAt('2026-11-22T14')])

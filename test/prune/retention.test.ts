@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { newRunName } from '../../src/engine/runs.ts'
 import type { RetentionRules } from '../../src/plan/actions.ts'
 import { applyRetention } from '../../src/prune/retention.ts'
+import { datedByName } from '../../src/store/order.ts'
 import fc from '../fast-check.ts'
 
 type Keep = RetentionRules['keep']
@@ -12,9 +13,10 @@ const rules = (keep: Partial<Keep>, zone = 'UTC'): RetentionRules => ({
   keep: { ...nothing, ...keep },
   zone,
 })
+const decide = (names: readonly string[], by: RetentionRules) => applyRetention(names.map(datedByName), by)
 const named = (moment: string): string => newRunName(new Date(moment), '0000')
 const kept = (candidates: readonly string[], by: RetentionRules): readonly string[] =>
-  applyRetention(candidates, by)
+  decide(candidates, by)
     .filter(({ isKept }) => isKept)
     .map(({ backup }) => backup)
 const moments = (...all: readonly string[]): readonly string[] => all.map(named)
@@ -37,7 +39,7 @@ describe('by example', () => {
   test('weeks begin on Monday, and the turn of the year is in the week of its Thursday', () => {
     const all = moments('2026-12-27T02:00Z', '2026-12-28T02:00Z', '2027-01-03T02:00Z', '2027-01-04T02:00Z')
 
-    expect(applyRetention(all, rules({ weekly: 9 })).map(({ because }) => because)).toEqual([
+    expect(decide(all, rules({ weekly: 9 })).map(({ because }) => because)).toEqual([
       'weekly 2026-W52',
       'weekly: a newer one of 2026-W53',
       'weekly 2026-W53',
@@ -67,9 +69,7 @@ describe('by example', () => {
       '2026-11-20T03:00Z',
     )
 
-    expect(
-      applyRetention(all, rules({ last: 1, daily: 2, monthly: 2, yearly: 1 })).map(({ because }) => because),
-    ).toEqual([
+    expect(decide(all, rules({ last: 1, daily: 2, monthly: 2, yearly: 1 })).map(({ because }) => because)).toEqual([
       'not among the last 1; daily: beyond the last 2; monthly: beyond the last 2; yearly: a newer one of 2026',
       'not among the last 1; daily: beyond the last 2; monthly: a newer one of 2026-10; yearly: a newer one of 2026',
       'daily 2026-10-31; monthly 2026-10',
@@ -126,12 +126,12 @@ describe('for any backups and any rules', () => {
   test('removing any part of what is not kept changes no other fate: neither a second prune nor one beside it removes more', () => {
     fc.assert(
       fc.property(candidates, anyRules, fc.infiniteStream(fc.boolean()), (all, by, coin) => {
-        const before = applyRetention(all, by)
+        const before = decide(all, by)
         const gone = new Set(
           before.filter(({ isKept }) => !isKept && coin.next().value === true).map(({ backup }) => backup),
         )
 
-        const after = applyRetention(
+        const after = decide(
           all.filter(backup => !gone.has(backup)),
           by,
         )
@@ -145,9 +145,9 @@ describe('for any backups and any rules', () => {
   test('every one has a fate with a reason, oldest first, in whatever order they came', () => {
     fc.assert(
       fc.property(candidates, anyRules, (all, by) => {
-        const fates = applyRetention(all, by)
+        const fates = decide(all, by)
         expect(fates.map(({ backup }) => backup)).toEqual(all.toSorted())
-        expect(applyRetention(all.toReversed(), by)).toEqual(fates)
+        expect(decide(all.toReversed(), by)).toEqual(fates)
         if (Object.values(by.keep).some(wanted => wanted > 0))
           expect(fates.filter(({ because }) => because === '')).toEqual([])
       }),

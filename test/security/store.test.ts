@@ -27,6 +27,7 @@ import { scratch } from '../scratch.ts'
 import { ownKey, strangersKey } from '../signing.ts'
 import { contentOf } from '../store/content-of.ts'
 import { backupAt, takeBackupAt } from '../store/history.ts'
+import { assessed } from '../store/list-backups.ts'
 import { circumstances } from '../store/sample-backup.ts'
 
 const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
@@ -140,7 +141,9 @@ test('what a manifest says is shown in its own lines, before anybody knows who w
   const [object] = manifest.objects
   if (!object) throw new Error('the sample has no object')
   const content = contentOf('zookeeper-files', { from: hostile })
-  const shown = backupText({ ...manifest, objects: [{ ...object, content }] }, { by: 'nobody' }, undefined, [])
+  const shown = backupText(
+    assessed({ ...manifest, objects: [{ ...object, content }] }, {}, { signed: { by: 'nobody' } }),
+  )
   expect(shown).toContain('curl')
   expect(shown).not.toMatch(/^(Try this| *\*)/m)
 })

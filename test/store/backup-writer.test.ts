@@ -6,13 +6,14 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { deleteLeftover } from '../../src/store/backup-folder.ts'
-import { listBackups, newestFirst } from '../../src/store/backups.ts'
 import { collected, once } from '../../src/store/bytes.ts'
+import { openCatalog } from '../../src/store/catalog.ts'
 import { parseManifest } from '../../src/store/manifest.ts'
 import type { Store } from '../../src/store/store.ts'
 import { verifyBackup } from '../../src/store/verify-backup.ts'
 import { keys } from './conformance.ts'
 import { contentOf } from './content-of.ts'
+import { listBackups } from './list-backups.ts'
 import { backup, circumstances, cluster, freshStore, someBytes, tarOf, writerTo, writeSample } from './sample-backup.ts'
 
 async function ourStore(): Promise<Store> {
@@ -208,7 +209,7 @@ test('a backup of another cluster under the same name is foreign', async () => {
   expect(seen).toMatchObject({ whole: [], foreign: [{ backup, clusterId: cluster.id }] })
 })
 
-test('whoever wants the newest backup reads its manifest alone', async () => {
+test('whoever wants the newest backup reads only its manifest and signature', async () => {
   const store = await ourStore()
   for (const day of ['18', '19', '20']) await writeSample(store, { backup: `2026-11-${day}T020000Z-0000` })
   const read: string[] = []
@@ -220,7 +221,8 @@ test('whoever wants the newest backup reads its manifest alone', async () => {
     },
   }
 
-  for await (const seen of newestFirst(watched, cluster)) if (seen.is === 'whole') break
+  for await (const seen of (await openCatalog(watched, cluster, { trusted: [] })).newestFirst())
+    if (seen.is === 'whole') break
 
-  expect(read).toEqual(['prod/2026-11-20T020000Z-0000/manifest.json'])
+  expect(read).toEqual(['prod/2026-11-20T020000Z-0000/manifest.json', 'prod/2026-11-20T020000Z-0000/manifest.json.sig'])
 })

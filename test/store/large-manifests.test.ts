@@ -1,7 +1,7 @@
 // Whoever can write to the store can put any number of large manifests there. A list of the backups must not run out of memory.
 import { expect, test } from 'vitest'
-import { listBackups } from '../../src/store/backups.ts'
 import type { Store } from '../../src/store/store.ts'
+import { listBackups } from './list-backups.ts'
 import { cluster, freshStore, writeSample } from './sample-backup.ts'
 
 const MiB = 1024 * 1024

@@ -10,11 +10,11 @@ import {
 } from '@aws-sdk/client-s3'
 import { afterAll, describe, expect, test } from 'vitest'
 import { deleteBackup } from '../../src/store/backup-folder.ts'
-import { listBackups } from '../../src/store/backups.ts'
 import { gathered, measure, once } from '../../src/store/bytes.ts'
 import { verifyBackup } from '../../src/store/verify-backup.ts'
 import { keys } from './conformance.ts'
 import { shortPatience } from './double-store.ts'
+import { listBackups } from './list-backups.ts'
 import { openStore, type StoreAddress } from './open-store.ts'
 import { backup, cluster, writeSample } from './sample-backup.ts'
 

@@ -4,9 +4,9 @@ import { afterAll, expect, test } from 'vitest'
 import { backupTable } from '../../src/backup/report.ts'
 import { planPrune } from '../../src/prune/plan.ts'
 import { gathered, once } from '../../src/store/bytes.ts'
-import { examineBackups } from '../../src/store/evidence.ts'
 import type { S3Options } from '../../src/store/s3-options.ts'
 import { verifyBackup } from '../../src/store/verify-backup.ts'
+import { catalogOf } from '../../src/survey/newest-backup.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { keepsThePromisesOfAStore } from './conformance.ts'
 import { addressOf, doubleStore } from './double-store.ts'
@@ -53,7 +53,7 @@ async function threeBackups(server: S3DoubleOptions = {}, options: Partial<S3Opt
   const store = await openStore(addressWith(double, options))
   const { world } = fakeWorld({ store, file: { retention: { keep: { last: 1 } } } })
   for (const day of days) await takeBackupAt(store, world.file.cluster, day)
-  const examine = async () => examineBackups(store, world.file.cluster, await world.signing.trusted())
+  const examine = async () => (await catalogOf(world)).all()
   return { double, store, world, examine, prune: () => planPrune(world, new Date()) }
 }
 
@@ -63,9 +63,9 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
 
   const { plan, decisions } = await prune()
 
-  expect(backupTable(await examine(), [], new Date())).toContain(`Archived: ${oldest}`)
+  expect(backupTable(await examine(), new Date())).toContain(`Archived: ${oldest}`)
   expect(decisions.filter(({ isKept }) => !isKept)).toMatchObject([{ backup: backupAt(days[1]) }])
-  expect(plan.notes).toEqual([`${oldest} is kept: it is archived`])
+  expect(plan.notes).toEqual([expect.stringMatching(/^Before anything is deleted/), `${oldest} is kept: it is archived`])
   await expect(verifyBackup(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
     trouble: 'archived',
     remedy: expect.stringContaining('restore-object'),
@@ -76,7 +76,7 @@ test('a backup whose manifest was too small for Glacier is marked in the list', 
   const { double, examine } = await threeBackups()
   double.archive(`${oldest}/mesos/`)
 
-  expect((await examine()).examined.map(one => one.hasArchivedObjects)).toEqual([true, false, false])
+  expect((await examine()).assessed.map(one => one.hasArchivedObjects)).toEqual([true, false, false])
 })
 
 test.for([
@@ -109,7 +109,7 @@ test('GetObject and ListBucket are enough to list and verify', async () => {
   const { double, store, examine } = await threeBackups()
   double.habits.add('read only')
 
-  expect((await examine()).whole).toHaveLength(3)
+  expect((await examine()).assessed).toHaveLength(3)
   expect(await verifyBackup(store, 'orchard', oldest, { level: 'stored' })).toMatchObject({ findings: [] })
 })
 

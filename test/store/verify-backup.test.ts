@@ -3,9 +3,9 @@
 import { readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { listBackups } from '../../src/store/backups.ts'
 import { collected } from '../../src/store/bytes.ts'
 import { type Decode, verifyBackup } from '../../src/store/verify-backup.ts'
+import { listBackups } from './list-backups.ts'
 import { backup, cluster, freshStore, writeSample } from './sample-backup.ts'
 
 async function sample() {

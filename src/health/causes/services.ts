@@ -1,5 +1,5 @@
 // Causes in ZooKeeper, Mesos and Marathon themselves. Each waits for the one before it, so they are asked in this order.
-import { repairLogs } from '../../backup/restorable.ts'
+
 import { onlyOneOut } from '../../cluster/zookeeper-members.ts'
 import {
   saysDamaged,
@@ -12,6 +12,7 @@ import { zookeeperData } from '../../dcos/service-data.ts'
 import { asRootOn, logsOf, units } from '../../dcos/units.ts'
 import { sayRoughly } from '../../output/durations.ts'
 import { quoteIfNeeded } from '../../ssh/quote.ts'
+import { repairLogs } from '../../store/restorable.ts'
 import { restoreAllLogs, sayLostLogs } from '../../survey/lost-logs.ts'
 import { forgetAdvice, sayUnreachable } from '../../survey/unreachable-agents.ts'
 import { knownNow, type Symptom } from '../cluster-status.ts'

@@ -1,9 +1,10 @@
 // Whether there is a backup for a bad night, and whether all that matters is in it.
 
-import { incompleteLogs, objectsFor, repairLogs, restorableLogs } from '../../backup/restorable.ts'
 import { listSome } from '../../cluster/list-some.ts'
-import { hasNone } from '../../dcos/holdings.ts'
-import { shrinking, shrunkSince } from '../../store/shrunk.ts'
+import { restorableFrom } from '../../store/assessment.ts'
+import { allMissingIn } from '../../store/gaps.ts'
+import { incompleteLogs, repairLogs, restorableLogs } from '../../store/restorable.ts'
+import { findLosses, shrinking } from '../../store/shrunk.ts'
 import type { Finding, HealthCheck } from '../health-check.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
@@ -23,9 +24,6 @@ const parts = [
   ['the replicated logs', 'replicated-log'],
   ['Marathon apps', 'marathon'],
 ] as const
-
-/** From genconf. */
-const canBeMade = 'bootstrap genconf/serve'
 
 export const backupChecks: readonly HealthCheck[] = [
   {
@@ -49,9 +47,10 @@ export const backupChecks: readonly HealthCheck[] = [
       const damaged = await damagedBackups()
       const wanted = 'no damaged backup after the newest good one'
       const [newest] = damaged
-      if (newest === undefined) return { well: true, saw: 'none is damaged', wanted }
-      const remedy = `see what is damaged (dcosctl backup verify ${newest}), then take a new one:  dcosctl backup`
-      return { well: false, saw: `damaged: ${listSome(damaged)}`, wanted, remedy }
+      if (newest === undefined) return { well: true, saw: 'no new one is damaged', wanted }
+      const remedy = `see what is damaged (dcosctl backup verify ${newest.backup}), then take a new one:  dcosctl backup`
+      const saw = `damaged: ${listSome(damaged.map(({ backup }) => backup))} (${newest.why})`
+      return { well: false, saw, wanted, remedy }
     },
   },
   {
@@ -65,11 +64,13 @@ export const backupChecks: readonly HealthCheck[] = [
       const wanted = 'everything that the cluster has, and genconf, in the newest backup'
       const [newest] = await newestBackups()
       if (!newest) return noBackup(wanted)
-      const logs = restorableLogs(newest)
+      const logs = restorableLogs(newest.manifest)
       const missing = [
-        ...parts.flatMap(([name, what]) => (objectsFor(newest, what).length === 0 ? [name] : [])),
+        ...parts.flatMap(([name, what]) => (restorableFrom(newest, what).can === 'absent' ? [name] : [])),
         ...(logs.can === 'no' || logs.but !== undefined ? ['a current registry of Mesos'] : []),
-        ...newest.absent.flatMap(({ what, why }) => (why.startsWith(hasNone) || what === canBeMade ? [] : [what])),
+        ...(restorableFrom(newest, 'path').but === undefined ? [] : ['ZooKeeper data that a majority had']),
+        ...allMissingIn(newest.manifest).map(({ what }) => what),
+        ...newest.damaged,
       ]
       if (missing.length === 0) return { well: true, saw: `${newest.backup} has everything`, wanted }
       return {
@@ -91,7 +92,7 @@ export const backupChecks: readonly HealthCheck[] = [
       const wanted = 'none in the logs that the newest backup has read'
       const [newest] = await newestBackups()
       if (!newest) return noBackup(wanted)
-      const [first, ...others] = incompleteLogs(newest)
+      const [first, ...others] = incompleteLogs(newest.manifest)
       if (!first) return { well: true, saw: 'none was seen', wanted }
       const saw = [first, ...others].map(({ from, why }) => `${from}: ${why}`).join('; ')
       return { well: false, saw, wanted, remedy: `repair them, then take a new backup:  ${repairLogs(first.from)}` }
@@ -106,14 +107,20 @@ export const backupChecks: readonly HealthCheck[] = [
     source: `${documentation} (our own limit)`,
     limit: { usual: shrinking.usual, unit: '% less' },
     async ask({ newestBackups }, limit) {
-      const [newest, before] = await newestBackups()
+      const [newest, ...earlier] = await newestBackups()
+      const [before] = earlier
       const wanted = `at most ${limit} % fewer znodes and apps than in the backup before`
       if (!newest) return noBackup(wanted)
       if (!before) return { well: true, saw: 'there is only one backup', wanted }
-      const shrunk = shrunkSince(before, newest, limit)
-      if (shrunk.length === 0) return { well: true, saw: `${newest.backup} has as much as ${before.backup}`, wanted }
-      const remedy = `see what is missing:  dcosctl backup diff ${before.backup} ${newest.backup}`
-      return { well: false, saw: `${newest.backup} has ${shrunk.join(', ')}`, wanted, remedy }
+      const losses = findLosses(
+        newest.manifest,
+        earlier.map(({ manifest }) => manifest),
+        limit,
+      )
+      const [first] = losses
+      if (!first) return { well: true, saw: `${newest.backup} has as much as ${before.backup}`, wanted }
+      const remedy = `see what is missing:  dcosctl backup diff ${first.before} ${newest.backup}`
+      return { well: false, saw: `${newest.backup} has ${losses.map(({ says }) => says).join(', ')}`, wanted, remedy }
     },
   },
   {
@@ -127,7 +134,7 @@ export const backupChecks: readonly HealthCheck[] = [
       const wanted = 'backups encrypted with age'
       const [newest] = await newestBackups()
       if (!newest) return noBackup(wanted)
-      if (newest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
+      if (newest.manifest.encryption !== 'none') return { well: true, saw: `${newest.backup} is encrypted`, wanted }
       const how = 'list your age public keys under `encryption` in the cluster file'
       return { well: false, saw: `${newest.backup} is not encrypted`, wanted, remedy: how }
     },

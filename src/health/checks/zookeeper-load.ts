@@ -147,7 +147,7 @@ export const znodeSize: HealthCheck = {
   async ask({ newestBackups }, limit) {
     const wanted = `at most ${limit} KB in each znode`
     const [newest] = await newestBackups()
-    const [largest] = (newest?.objects ?? [])
+    const [largest] = (newest?.manifest.objects ?? [])
       .flatMap(({ content }) =>
         content.kind === 'zookeeper-files' || content.kind === 'zookeeper-znodes' ? (content.largestZnode ?? []) : [],
       )

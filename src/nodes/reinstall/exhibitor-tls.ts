@@ -9,7 +9,7 @@ import type { BackupSource } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { rootFolderFunctions } from '../../ssh/other-user.ts'
 import { collected } from '../../store/bytes.ts'
-import { newestReliable } from '../../store/newest-reliable.ts'
+import { newestBackup } from '../../survey/newest-backup.ts'
 import { askAsRoot } from '../../survey/node.ts'
 import type { Does } from '../../world/does.ts'
 import type { World } from '../../world/world.ts'
@@ -19,11 +19,10 @@ import { inventoryOf } from './inventory.ts'
 export async function pinTlsFiles(world: World, node: NodeName, identity: string | undefined): Promise<BackupSource> {
   const store = await world.store()
   const archive = `nodes/${node}.tar`
-  const trusted = await world.signing.trusted()
-  const { newest } = await newestReliable(store, world.file.cluster, trusted, new Date(), ({ objects }) =>
-    objects.some(({ name }) => name.startsWith(archive)) ? undefined : { brief: 'incomplete', why: `no ${archive}` },
+  const { newest } = await newestBackup(world, ({ manifest }) =>
+    manifest.objects.some(({ name }) => name.startsWith(archive)),
   )
-  const source = newest && pinnedNamed(store.where, newest, archive, { identity })
+  const source = newest && pinnedNamed(store.where, newest.manifest, archive, { identity })
   const files = source && (await tlsFilesIn((await openSource(world, source)).plain()))
   if (source && keyStores.every(name => files?.has(name))) return source
   throw refused(

@@ -19,7 +19,7 @@ import { type RunEnding, reportRun } from '../../runs/report.ts'
 import { retryIfLockWasLost } from '../../runs/retry-lost-lock.ts'
 import { startRun } from '../../runs/start.ts'
 import { refuseWhileBusyIn, whenNotBusy } from '../../runs/when-not-busy.ts'
-import { listBackups } from '../../store/backups.ts'
+import { catalogOf } from '../../survey/newest-backup.ts'
 import type { ConfigFlag } from '../../world/open-store.ts'
 import { copyNames, inStore, storeNames } from '../../world/stores.ts'
 import type { World } from '../../world/world.ts'
@@ -68,8 +68,7 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
   if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
   return withWorldOf(file, async world => {
     const plan = await planBackup(world, flags)
-    if (flags.unattended)
-      for (const name of storeNames(world)) await listBackups(await inStore(world, name).store(), file.cluster)
+    if (flags.unattended) for (const name of storeNames(world)) await (await catalogOf(inStore(world, name))).all()
     return { ...plan, notes: [...plan.notes, ...copyNames(world).map(name => `Afterwards it is copied to ${name}.`)] }
   })
 }

@@ -6,7 +6,7 @@ import { ageOf } from '../../config/duration.ts'
 import type { ClusterFile } from '../../config/schema.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import type { GoodBackup } from '../../notify/night.ts'
-import type { Manifest } from '../../store/manifest.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
 import { newestBackup } from '../../survey/newest-backup.ts'
 
 type PassedOver = readonly { readonly backup: string; readonly why: string }[]
@@ -40,7 +40,7 @@ const look = (file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<Newest
     environment,
   )
 
-export const goodOf = ({ backup, started, finished, objects, levels }: Manifest): GoodBackup => ({
+export const goodOf = ({ backup, finished, manifest: { started, objects, levels } }: AssessedBackup): GoodBackup => ({
   backup,
   started,
   finished,

@@ -1,7 +1,9 @@
 // Prunes as cron and people ask for it: every store by the same rules, each in a run of its own.
+import { DcosctlError } from '../../base/errors.ts'
 import type { Report } from '../../cli/base-command.ts'
 import { planJson } from '../../plan/plan-json.ts'
 import { type PrunePlan, planPrune, pruneTable } from '../../prune/plan.ts'
+import { failedReadBacks } from '../../prune/read-back.ts'
 import type { RunFlags } from '../../runs/drive.ts'
 import type { RunEnding } from '../../runs/report.ts'
 import { inEveryStore } from '../../world/stores.ts'
@@ -24,13 +26,25 @@ export const pruneStores = (world: World, flags: PruneFlags) =>
 
 async function pruneStore(world: World, flags: PruneFlags): Promise<Report<Planned | RunEnding>> {
   const now = new Date()
-  const { plan, decisions } = await planPrune(world, now)
+  const planned = await planPrune(world, now)
+  const { plan, decisions } = planned
   const quiet = isQuietRun(flags)
   if (flags.plan || plan.stages.length === 0) {
-    const text = flags.plan || !quiet ? pruneTable({ plan, decisions }, now) : ''
+    const text = flags.plan || !quiet ? pruneTable(planned, now) : ''
     return { text, json: { plan: planJson(plan), decisions, fates: decisions }, ending: undefined }
   }
   const { startRun } = await import('../../runs/start.ts')
   const { reportRun } = await import('../../runs/report.ts')
-  return { ...reportRun(await startRun(world, plan, { ...flags, quiet })), ...(quiet && { text: '' }) }
+  const report = reportRun(await startRun(world, plan, { ...flags, quiet }))
+  return { ...report, ending: report.ending ?? readBackError(world), ...(quiet && { text: '' }) }
+}
+
+function readBackError(world: World): DcosctlError | undefined {
+  const failed = failedReadBacks(world)
+  if (failed.length === 0) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: failed.map(({ backup, says }) => `Backup ${backup} ${says}.`),
+    state: 'Older backups were kept in its place. The rest was pruned.',
+    next: ['take a new backup:  dcosctl backup', 'see whether others are damaged:  dcosctl backup verify --all'],
+  })
 }

@@ -13,8 +13,8 @@ import { sendNotifications } from '../../notify/notify.ts'
 import { sayBytes } from '../../output/bytes.ts'
 import type { RunResult } from '../../runs/drive.ts'
 import { runError, stoppedAfterBackup } from '../../runs/outcome.ts'
-import { readManifest } from '../../store/backups.ts'
-import type { Manifest } from '../../store/manifest.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import { catalogOf } from '../../survey/newest-backup.ts'
 import { goodOf, type Newest, newestGood, sayNewest } from './newest-good.ts'
 import { processMark, refuseBesidePrevious } from './previous-backup.ts'
 import { type LastBackup, lastBackupPath, readLastBackup, writeLastBackup } from './record.ts'
@@ -77,11 +77,12 @@ export async function withNotifications(
   }
   const end = async (came: Watched): Promise<Watched> => {
     const { left, ending: thrown } = came
-    const manifest = left && !thrown ? await manifestOf(file, left.run) : undefined
-    const taken = manifest && goodOf(manifest)
-    const flaws = manifest ? sayFlaws(manifest) : []
+    const own = left && !thrown ? await assessOwn(watching, left.run) : undefined
+    // Without a usable key it is unsigned, and the run has warned of that.
+    const taken = own && (!own.problem || own.problem.kind === 'untrusted') ? goodOf(own) : undefined
+    const flaws = own ? sayFlaws(own.manifest) : []
     for (const flaw of flaws) complain(flaw)
-    const shortfall = left && !thrown ? await copyAndReview(file, environment, manifest) : undefined
+    const shortfall = left && !thrown ? await copyAndReview(file, environment, own) : undefined
     const newest: Newest = taken ? { good: taken, where: '', passedOver: [] } : await newestGood(file, environment)
     const aged = (ending: DcosctlError) => withAge(ending, watching, sayNewest(newest, lastSuccess, new Date()))
     const isThere = left !== undefined && 'good' in newest && newest.good?.backup === left.run
@@ -134,10 +135,10 @@ const lost = (complain: Watching['complain'], error: unknown): undefined => {
 }
 
 /** Undefined if the store does not answer: the run itself has said that the backup exists. */
-async function manifestOf(file: ClusterFile, run: string): Promise<Manifest | undefined> {
+async function assessOwn({ file, environment }: Watching, run: string): Promise<AssessedBackup | undefined> {
   try {
-    const seen = await withWorldOf(file, async world => readManifest(await world.store(), file.cluster.name, run))
-    return 'manifest' in seen ? seen.manifest : undefined
+    const entry = await withWorldOf(file, async world => (await catalogOf(world)).get(run), environment)
+    return entry?.is === 'whole' ? entry : undefined
   } catch {
     return undefined
   }

@@ -902,14 +902,18 @@
   .cluster: object
   .cluster.id: string
   .cluster.name: string
+  .damagedObjects: array
+  .damagedObjects[]: string
   .dcosctl: string
   .encryption: '"age" | "none"'
   .finished: string
   .format: '"dcosctl-backup"'
   .host: string
+  .isGood: boolean
   .levels: object
   .levels.decoded: boolean
   .levels.stored: boolean
+  .misdated: '"too-early" | "too-late"'
   .objects: array
   .objects[]: object
   .objects[].bytes: number
@@ -964,6 +968,9 @@
   .objects[].plainBytes: number
   .objects[].plainSha256: string
   .objects[].sha256: string
+  .problem: null | object
+  .problem.kind: '"archived" | "damaged" | "dated-in-future" | "never-verified" | "untrusted"'
+  .problem.why: string
   .restores: array
   .restores[]: object
   .restores[].but: string
@@ -978,6 +985,7 @@
   .signed.why: string
   .started: string
   .sums: string
+  .takenAt: string
   .verified: object
   .verified.backup: string
   .verified.clusterId: string
@@ -1355,16 +1363,24 @@ backup list:
   .restorable: array
   .restorable[]: object
   .restorable[].backup: string
+  .restorable[].damagedObjects: array
+  .restorable[].damagedObjects[]: string
+  .restorable[].isGood: boolean
   .restorable[].lacks: array
   .restorable[].lacks[]: object
   .restorable[].lacks[].what: string
   .restorable[].lacks[].why: string
+  .restorable[].misdated: '"too-early" | "too-late"'
+  .restorable[].problem: null | object
+  .restorable[].problem.kind: '"archived" | "damaged" | "dated-in-future" | "never-verified" | "untrusted"'
+  .restorable[].problem.why: string
   .restorable[].restores: array
   .restorable[].restores[]: object
   .restorable[].restores[].but: string
   .restorable[].restores[].can: '"absent" | "depends" | "no" | "yes"'
   .restorable[].restores[].what: '"marathon" | "metronome" | "path" | "replicated-log" | "zookeeper"'
   .restorable[].restores[].why: string
+  .restorable[].takenAt: string
   .signatures: array
   .signatures[]: object
   .signatures[].backup: string
@@ -2142,6 +2158,8 @@ init:
   .members[].start: string
   .members[].unit: string
   .members[].user: string
+  .notes: array
+  .notes[]: string
   .path: string
 inspect replicated-log:
   .: object
@@ -2847,6 +2865,7 @@ status:
   .backup.last.value.passedOver: array
   .backup.last.value.passedOver[]: object
   .backup.last.value.passedOver[].backup: string
+  .backup.last.value.passedOver[].details: string
   .backup.last.value.passedOver[].why: string
   .backup.last.value.shrunk: object
   .backup.last.value.shrunk.before: string
@@ -2876,6 +2895,7 @@ status:
   .backup.value.passedOverCount: number
   .backup.value.passedOver[]: object
   .backup.value.passedOver[].backup: string
+  .backup.value.passedOver[].details: string
   .backup.value.passedOver[].why: string
   .backup.value.shrunk: object
   .backup.value.shrunk.before: string

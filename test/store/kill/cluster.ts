@@ -4,13 +4,12 @@ import { Readable } from 'node:stream'
 import { pack } from 'tar-stream'
 import { takeBackup } from '../../../src/backup/take-backup.ts'
 import type { StepContext } from '../../../src/engine/ports.ts'
-import { discardUploads } from '../../../src/prune/discard-uploads.ts'
-import { strayUploads } from '../../../src/prune/prunable.ts'
+import { discardUploads, strayUploads } from '../../../src/prune/discard-uploads.ts'
 import { removeBackup } from '../../../src/prune/remove-backup.ts'
 import { removeLeftover } from '../../../src/prune/remove-leftover.ts'
-import { listBackups } from '../../../src/store/backups.ts'
 import type { Store } from '../../../src/store/store.ts'
 import { fakeWorld } from '../../fake-world.ts'
+import { listBackups } from '../list-backups.ts'
 
 export const cluster = { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' }
 

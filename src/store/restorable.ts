@@ -1,7 +1,7 @@
-// Decides what a backup can restore into the cluster as it is now.
+// What a backup could restore by its manifest alone. Commands ask `assessment.ts`, which adds the other evidence. Pure.
 import { z } from 'zod'
 import { listSome } from '../cluster/list-some.ts'
-import { type BackupObject, hasKind, type Manifest, type ObjectOf } from '../store/manifest.ts'
+import { type BackupObject, hasKind, type Manifest, type ObjectOf } from './manifest.ts'
 
 /** The values of `restore --only`. */
 export type What = 'zookeeper' | 'path' | 'replicated-log' | 'marathon' | 'metronome'
@@ -23,7 +23,7 @@ const reads: { readonly [W in What]: (object: BackupObject) => boolean } = {
   metronome: ({ content }) => content.kind === 'metronome-jobs',
 }
 export const ofEnsembles: readonly What[] = ['zookeeper', 'path']
-const everyWhat: readonly What[] = ['zookeeper', 'replicated-log', 'path', 'marathon', 'metronome']
+export const everyWhat: readonly What[] = ['zookeeper', 'replicated-log', 'path', 'marathon', 'metronome']
 
 /** The objects that a restore of this kind reads. */
 export const objectsFor = ({ objects }: Manifest, what: What): readonly BackupObject[] => objects.filter(reads[what])
@@ -45,19 +45,28 @@ export const versionsIn = ({ objects }: Manifest): readonly string[] => [
  * @param now versions that the masters run; empty if none answers
  * @param then versions that the backup was taken from, if more is known than its manifest says
  */
-export function restorable(
+export function restorableIfIntact(
   backup: Manifest,
   what: What,
   now: readonly string[],
-  then: readonly string[] = versionsIn(backup),
+  then: readonly string[],
 ): Restorable {
   if (objectsFor(backup, what).length === 0) return { can: 'absent' }
-  if (membersIn(backup) || (what !== 'zookeeper' && what !== 'replicated-log')) return { can: 'yes' }
-  const logs = what === 'replicated-log' ? restorableLogs(backup) : undefined
-  if (logs?.can === 'no') return logs
+  if (what === 'marathon' || what === 'metronome') return { can: 'yes' }
+  const data = what === 'replicated-log' ? restorableLogs(backup) : restorableZookeeper(backup)
+  if (data.can === 'no' || what === 'path' || membersIn(backup)) return data
   const fits = fitsVersion(now, then)
-  return fits.can === 'no' ? fits : { ...logs, ...fits }
+  return fits.can === 'no' ? fits : { ...data, ...fits }
 }
+
+/** The members had different data, and no majority had the same. */
+export const lacksMajority = (backup: Manifest): boolean =>
+  objectsFor(backup, 'path').some(({ content }) => 'noMajority' in content && content.noMajority === true)
+
+const restorableZookeeper = (backup: Manifest): Restorable =>
+  lacksMajority(backup)
+    ? { can: 'yes', but: 'may lack data: the servers disagreed, and no majority had the same' }
+    : { can: 'yes' }
 
 /**
  * Whether its replicated logs are whole, and as new as the registry that the leader had. Older releases did not compare them.
@@ -89,7 +98,7 @@ export const incompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
 
 export const repairLogs = (master: string): string => `dcosctl restore --only replicated-log --node ${master}`
 
-/** Files of ZooKeeper and Mesos fit only the DC/OS version that wrote them. Parameters as in `restorable`. */
+/** Files of ZooKeeper and Mesos fit only the DC/OS version that wrote them. Parameters as above. */
 export function fitsVersion(now: readonly string[], then: readonly string[]): Restorable {
   const [taken, running] = [then.join(' and '), now.join(' and ')]
   if (then.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${taken}` }
@@ -99,10 +108,4 @@ export function fitsVersion(now: readonly string[], then: readonly string[]): Re
   return { can: 'no', why: `was taken from DC/OS ${taken}, but the masters run ${running}` }
 }
 
-/** Parameters as in `restorable`. */
-export const everyRestorable = (
-  backup: Manifest,
-  now: readonly string[],
-  then?: readonly string[],
-): readonly (Restorable & { readonly what: What })[] =>
-  (membersIn(backup) ? ofEnsembles : everyWhat).map(what => ({ what, ...restorable(backup, what, now, then) }))
+export const restoreKindsOf = (backup: Manifest): readonly What[] => (membersIn(backup) ? ofEnsembles : everyWhat)

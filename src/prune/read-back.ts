@@ -1,0 +1,103 @@
+// Decides again right before a backup is deleted, and reads back the backups that the decision relies on.
+import { because } from '../base/errors.ts'
+import { listSome } from '../cluster/list-some.ts'
+import type { RetentionRules } from '../plan/actions.ts'
+import { damage, formatDamagedObject } from '../store/assessment.ts'
+import { readManifest } from '../store/backups.ts'
+import { type AssessedBackup, type KnownBackups, nothingKnown, openCatalog } from '../store/catalog.ts'
+import { shrinking } from '../store/shrunk.ts'
+import { type Store, StoreError } from '../store/store.ts'
+import { readStoreClock } from '../store/store-clock.ts'
+import { damagedAmong } from '../store/verify-backup.ts'
+import type { World } from '../world/world.ts'
+import { decideRetention, type PruneRules } from './decide.ts'
+
+type ReadBack = { readonly is: 'intact' } | { readonly is: 'damaged' | 'unreadable' | 'gone'; readonly why: string }
+
+/** What one prune has learned of one store. */
+interface Memory {
+  readonly known: KnownBackups
+  readonly readBacks: Map<string, ReadBack>
+  storeTime?: Promise<Date | undefined>
+}
+
+const memories = new WeakMap<World, Memory>()
+
+function memoryOf(world: World): Memory {
+  const memory = memories.get(world) ?? { known: nothingKnown(), readBacks: new Map() }
+  memories.set(world, memory)
+  return memory
+}
+
+export const pruneRulesOf = ({ file }: Pick<World, 'file'>, rules: RetentionRules): PruneRules => ({
+  keep: rules.keep,
+  zone: rules.zone,
+  shrinkLimit: file.checks.limits[shrinking.id],
+})
+
+/** Undefined if it may be deleted. @throws StoreError if the store does not answer */
+export async function whyKept(
+  world: World,
+  store: Store,
+  { backup, rules }: { readonly backup: string; readonly rules: RetentionRules },
+  say: (text: string) => void,
+): Promise<string | undefined> {
+  const memory = memoryOf(world)
+  const { known, readBacks } = memory
+  const catalog = await openCatalog(store, world.file.cluster, { trusted: await world.signing.trusted(), known })
+  const listed = (await catalog.all()).assessed
+  for (;;) {
+    const assessed = listed.map(one => {
+      const result = readBacks.get(one.backup)
+      return result?.is === 'damaged' || result?.is === 'gone' ? { ...one, problem: damage(result.why) } : one
+    })
+    const unreadable = new Set([...readBacks].flatMap(([name, { is }]) => (is === 'unreadable' ? name : [])))
+    const decideAt = (now: Date) => {
+      const { decisions, reliedOn } = decideRetention(assessed, pruneRulesOf(world, rules), now, unreadable)
+      return { decision: decisions.find(one => one.backup === backup), reliedOn }
+    }
+    const { decision, reliedOn } = decideAt(new Date())
+    if (!decision) return assessed.find(one => one.backup === backup)?.problem?.why ?? 'it is gone'
+    if (decision.isKept) return decision.because
+    // Its days are over by this host's clock, which may be ahead.
+    if (decideAt(new Date(0)).decision?.isKept) {
+      memory.storeTime ??= readStoreClock(store)
+      const byStore = decideAt((await memory.storeTime) ?? new Date()).decision
+      if (byStore?.isKept) return `${byStore.because}, by the store's clock`
+    }
+    const unread = reliedOn.find(one => !readBacks.has(one.backup))
+    if (!unread) return undefined
+    say(`reading back ${unread.backup}`)
+    readBacks.set(unread.backup, await readBack(world, store, unread))
+  }
+}
+
+/** Compares the checksums of the stored bytes, which needs no key. */
+async function readBack(world: World, store: Store, { backup, manifest }: AssessedBackup): Promise<ReadBack> {
+  const { name } = world.file.cluster
+  try {
+    const damaged = await damagedAmong(store, name, manifest, manifest.objects)
+    if (damaged.length === 0) return { is: 'intact' }
+    if (!('manifest' in (await readManifest(store, name, backup)))) return { is: 'gone', why: 'it is gone' }
+    await recordDamage(world, store, backup)
+    return { is: 'damaged', why: listSome(damaged.map(formatDamagedObject)) }
+  } catch (error) {
+    if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.trouble)) throw error
+    return { is: 'unreadable', why: because(error) }
+  }
+}
+
+/** So that every other command knows. An unsigned record would only replace a signed one. */
+async function recordDamage(world: World, store: Store, backup: string): Promise<void> {
+  if ((await world.signing.ownKey()).is !== 'usable') return
+  const { verifyOne } = await import('../verify/verify-one.ts')
+  const asked = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }
+  await verifyOne(world, store, backup, { ...asked, level: 'stored' }, () => {})
+}
+
+/** The backups that this prune has found damaged, or could not read. */
+export const failedReadBacks = (world: World): readonly { readonly backup: string; readonly says: string }[] =>
+  [...memoryOf(world).readBacks].flatMap(([backup, result]) => {
+    if (result.is === 'damaged') return { backup, says: `is damaged: ${result.why}` }
+    return result.is === 'unreadable' ? { backup, says: `can't be read back: ${result.why}` } : []
+  })

@@ -1,0 +1,127 @@
+// The one place that says whether a backup is good, what it can restore, and why not. Pure.
+import type { Absent } from '../cluster/facts.ts'
+import { listSome } from '../cluster/list-some.ts'
+import { gapsOf } from './gaps.ts'
+import type { Manifest } from './manifest.ts'
+import { type Dating, datedByName } from './order.ts'
+import { objectsFor, type Restorable, restorableIfIntact, restoreKindsOf, versionsIn, type What } from './restorable.ts'
+import { type Signed, saySigned } from './signed.ts'
+import type { Verified } from './verified.ts'
+import { failedObjects } from './verified-after.ts'
+import type { DamagedObject } from './verify-backup.ts'
+
+/** A backup with a readable manifest, and all that speaks for and against it. */
+export interface Evidence {
+  readonly manifest: Manifest
+  readonly signed: Signed
+  /** What verifications found, if a trusted key says so. */
+  readonly verification?: Verified | undefined
+  /** Bytes by name, as the store lists them. Missing if every byte has just been read. */
+  readonly sizes?: ReadonlyMap<string, number>
+  /** When the store received its manifest, by the store's own clock. */
+  readonly written?: Date
+  readonly dating?: Dating
+}
+
+export interface KnownVersions {
+  /** Of DC/OS on the masters; empty if none answers, or none was asked. */
+  readonly running?: readonly string[]
+  /** Those that the backup was taken from, if more is known than its manifest says. */
+  readonly taken?: readonly string[] | undefined
+}
+
+/** Why a backup does not count. Only a person may remove it. */
+export interface Problem {
+  readonly kind: 'damaged' | 'untrusted' | 'dated-in-future' | 'never-verified' | 'archived'
+  /** A few words, the same for all backups with the same problem. */
+  readonly brief: string
+  readonly why: string
+}
+
+export type Restores = readonly (Restorable & { readonly what: What })[]
+
+export interface Assessment extends Dating {
+  /** Undefined if it is good. */
+  readonly problem: Problem | undefined
+  /** Objects that the listing shows to be missing, or of another size. */
+  readonly lost: readonly DamagedObject[]
+  /** The names of those, and of objects that failed a verification. */
+  readonly damaged: readonly string[]
+  readonly gaps: readonly Absent[]
+  readonly restores: Restores
+  /** When it was complete, by the best clock that is known. ISO 8601. */
+  readonly finished: string
+}
+
+/** To assess it again once the masters' versions are known, pass the result back in. */
+export function assessBackup<E extends Evidence>(evidence: E, versions: KnownVersions = {}): E & Assessment {
+  const { manifest, signed, verification, written, dating = datedByName(manifest.backup) } = evidence
+  const { running = [], taken = versionsIn(manifest) } = versions
+  const lost = lostObjects(evidence)
+  const failed = verification?.failed ? failedObjects(verification.failed.why, manifest) : []
+  const damaged = [...new Set([...lost.map(({ object }) => object), ...failed])]
+  const restorable = (what: What): Restorable => {
+    const needed = objectsFor(manifest, what).map(({ name }) => name)
+    const unusable = needed.filter(name => damaged.includes(name))
+    if (unusable.length > 0) return { can: 'no', why: `is damaged in ${listSome(unusable)}` }
+    if (needed.length > 0 && signed.by === 'bad-signature') return { can: 'no', why: `is ${saySigned(signed)}` }
+    return restorableIfIntact(manifest, what, running, taken)
+  }
+  return {
+    ...evidence,
+    ...dating,
+    problem: findProblem(evidence, lost),
+    lost,
+    damaged,
+    gaps: gapsOf(manifest),
+    restores: restoreKindsOf(manifest).map(what => ({ what, ...restorable(what) })),
+    finished: evidence.dating?.misdated && written ? written.toISOString() : manifest.finished,
+  }
+}
+
+export const restorableFrom = ({ restores }: Pick<Assessment, 'restores'>, what: What): Restorable =>
+  restores.find(one => one.what === what) ?? { can: 'absent' }
+
+/** Also if that depends on versions that nobody knows. */
+export const mayRestore = (assessment: Pick<Assessment, 'restores'>, what: What): boolean =>
+  ['yes', 'depends'].includes(restorableFrom(assessment, what).can)
+
+function lostObjects({ manifest, sizes }: Evidence): readonly DamagedObject[] {
+  return manifest.objects.flatMap(({ name: object, bytes }): readonly DamagedObject[] => {
+    const listed = sizes ? sizes.get(object) : bytes
+    if (listed === bytes) return []
+    const wanted = `${bytes} bytes`
+    if (listed === undefined) return [{ object, fault: 'missing', saw: 'nothing there', wanted }]
+    return [{ object, fault: listed < bytes ? 'truncated' : 'flipped', saw: `${listed} bytes`, wanted }]
+  })
+}
+
+function findProblem(evidence: Evidence, lost: readonly DamagedObject[]): Problem | undefined {
+  const { manifest, signed, verification, written, dating } = evidence
+  if (signed.by === 'bad-signature') return { kind: 'damaged', brief: 'badly signed', why: saySigned(signed) }
+  if (lost.length > 0) return damage(listSome(lost.map(formatDamagedObject)))
+  if (verification?.failed) {
+    const { at, level, why } = verification.failed
+    return damage(`verifying it failed at ${at} (${level}): ${why}`)
+  }
+  if (signed.by !== 'trusted') return { kind: 'untrusted', brief: unsigned[signed.by], why: saySigned(signed) }
+  if (dating?.misdated === 'too-late') {
+    const why = `dated later than it was taken: a clock was wrong (the store's says ${written?.toISOString().slice(0, 16)}Z)`
+    return { kind: 'dated-in-future', brief: 'dated in the future', why }
+  }
+  if (!manifest.levels.stored && Object.keys(verification?.reached ?? {}).length === 0)
+    return { kind: 'never-verified', brief: 'never verified', why: 'it was never read back from the store' }
+  return undefined
+}
+
+export const damage = (why: string): Problem => ({ kind: 'damaged', brief: 'damaged', why })
+
+export function formatDamagedObject({ object, fault, saw, wanted }: DamagedObject): string {
+  if (fault === 'missing') return `${object} is missing`
+  return fault === 'truncated' ? `${object} was cut short (${saw} of ${wanted})` : `${object} was changed`
+}
+
+const unsigned = {
+  nobody: 'not signed',
+  'unknown-signer': 'signed by an unknown key',
+} as const

@@ -1,0 +1,182 @@
+// The backups of a store, assessed and in order. It is listed once; the rest is read when it is asked for.
+import { mapParallel } from '../base/parallel.ts'
+import { type Assessment, assessBackup, type Evidence } from './assessment.ts'
+import { type Cluster, readManifest, requestsAtOnce } from './backups.ts'
+import { type FinishedFolder, type Folder, isFinished, listFolders } from './folders.ts'
+import { largestManifest, type Manifest, manifestName, signatureName } from './manifest.ts'
+import { type Dated, dateBackup, datedByName, findWitnesses, latestDating, oldestFirst } from './order.ts'
+import { readRestored } from './restored.ts'
+import { type Signed, type Signer, whoSigned } from './signed.ts'
+import { isArchived, type Store } from './store.ts'
+import { readVerified, type SeenRecord } from './verified.ts'
+
+/** Bytes of manifests in memory at once: nearly 10,000 real ones. Others may add huge ones. */
+const maxManifestBytesInAll = 128 * largestManifest
+
+interface StoredEvidence extends Evidence, Pick<FinishedFolder, 'backup' | 'written' | 'hasArchivedObjects'> {
+  readonly written: Date
+  /** The record of verifications, whoever signed it. */
+  readonly verified: SeenRecord | undefined
+  /** When a restore last read it. */
+  readonly restored: Date | undefined
+}
+
+export type AssessedBackup = StoredEvidence & Assessment
+
+type Unreadable =
+  /** Moved to Glacier: nothing is known about it until it is retrieved. */
+  | { readonly is: 'archived' }
+  /** Its manifest can't be read. */
+  | { readonly is: 'damaged'; readonly why: string }
+  /** Of another cluster with the same name. Never touched. */
+  | { readonly is: 'foreign'; readonly clusterId: string }
+
+export type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & Dated)
+
+/** Each oldest first. */
+export interface Backups {
+  /** Those with a readable manifest, good or not. */
+  readonly assessed: readonly AssessedBackup[]
+  readonly archived: readonly { readonly backup: string }[]
+  readonly damaged: readonly { readonly backup: string; readonly why: string }[]
+  readonly foreign: readonly { readonly backup: string; readonly clusterId: string }[]
+  readonly leftovers: readonly Leftover[]
+}
+
+/** A folder without a manifest: a killed backup, or one that is being written now. */
+type Leftover = Pick<Folder, 'backup' | 'lastWrite' | 'bytes'>
+
+/** Methods throw StoreError. */
+export interface Catalog {
+  readonly leftovers: readonly Leftover[]
+  /** Undefined if the store has no manifest of that name. */
+  get(backup: string): Promise<CatalogEntry | undefined>
+  /** Reads each backup only when you get to it. */
+  newestFirst(): AsyncGenerator<CatalogEntry>
+  all(): Promise<Backups>
+}
+
+/** Manifests never change, and neither do good signatures: remember them while a command runs. */
+export interface KnownBackups {
+  readonly manifests: Map<string, Manifest>
+  readonly signed: Map<string, Signed>
+}
+
+export const nothingKnown = (): KnownBackups => ({ manifests: new Map(), signed: new Map() })
+
+export interface CatalogOptions {
+  readonly trusted: readonly Signer[]
+  readonly now?: Date
+  readonly known?: KnownBackups | undefined
+}
+
+/** @throws StoreError */
+export async function openCatalog(store: Store, cluster: Cluster, options: CatalogOptions): Promise<Catalog> {
+  const { trusted, now = new Date(), known = nothingKnown() } = options
+  const folders = await listFolders(store, cluster.name)
+  const finished = folders.filter(isFinished)
+  const leftovers = folders
+    .filter(folder => !isFinished(folder))
+    .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
+  const witnesses = findWitnesses(finished, now)
+  const fitting = smallestFirst(finished)
+  const reads = new Map<string, Promise<Read>>()
+
+  function read(folder: FinishedFolder): Promise<Read> {
+    const tooLarge = { is: 'damaged', why: 'its manifest is too large to be read beside the others' } as const
+    const reading =
+      reads.get(folder.backup) ??
+      (fitting.has(folder.backup) ? readEvidence(store, cluster, folder, trusted, known) : Promise.resolve(tooLarge))
+    reads.set(folder.backup, reading)
+    return reading
+  }
+
+  async function entryOf(folder: FinishedFolder): Promise<CatalogEntry> {
+    const other = witnesses.get(folder.backup)
+    const [own, witness] = await Promise.all([read(folder), other && read(other)])
+    if (own.is !== 'whole') return { ...own, ...datedByName(folder.backup) }
+    const isCredible = witness?.is === 'whole' && witness.signed.by === 'trusted'
+    return assessBackup({ ...own, dating: dateBackup(own, isCredible ? witness : undefined) })
+  }
+
+  return {
+    leftovers,
+
+    async get(backup) {
+      const folder = finished.find(one => one.backup === backup)
+      return folder && entryOf(folder)
+    },
+
+    async *newestFirst() {
+      const unread = finished
+        .map(folder => ({ folder, ...latestDating(folder, witnesses.get(folder.backup)) }))
+        .sort(oldestFirst)
+      const waiting: CatalogEntry[] = []
+      while (unread.length + waiting.length > 0) {
+        const newest = waiting.sort(oldestFirst).at(-1)
+        const rivals = newest ? unread.filter(one => oldestFirst(one, newest) > 0).length : 1
+        if (rivals === 0) yield* waiting.splice(-1)
+        else waiting.push(...(await mapParallel(unread.splice(-rivals), requestsAtOnce, one => entryOf(one.folder))))
+      }
+    },
+
+    async all() {
+      const entries = (await mapParallel(finished, requestsAtOnce, entryOf)).toSorted(oldestFirst)
+      return {
+        assessed: entries.filter(one => one.is === 'whole'),
+        archived: entries.flatMap(one => (one.is === 'archived' ? { backup: one.backup } : [])),
+        damaged: entries.flatMap(one => (one.is === 'damaged' ? { backup: one.backup, why: one.why } : [])),
+        foreign: entries.flatMap(one => (one.is === 'foreign' ? { backup: one.backup, clusterId: one.clusterId } : [])),
+        leftovers,
+      }
+    },
+  }
+}
+
+/** Real manifests are small: read first, they can't be crowded out by huge ones. */
+function smallestFirst(folders: readonly Folder[]): ReadonlySet<string> {
+  const bytesOf = ({ sizes }: Folder) => sizes.get(manifestName) ?? 0
+  const fitting = new Set<string>()
+  let left = maxManifestBytesInAll
+  for (const folder of folders.toSorted((a, b) => bytesOf(a) - bytesOf(b))) {
+    left -= bytesOf(folder)
+    if (left < 0) break
+    fitting.add(folder.backup)
+  }
+  return fitting
+}
+
+type Read = ({ readonly is: 'whole' } & StoredEvidence) | Unreadable
+
+/** Asks for nothing that the listing shows to be absent. */
+async function readEvidence(
+  store: Store,
+  cluster: Cluster,
+  folder: FinishedFolder,
+  trusted: readonly Signer[],
+  known: KnownBackups,
+): Promise<Read> {
+  const { backup, written, sizes, hasArchivedObjects } = folder
+  try {
+    const before = known.manifests.get(backup)
+    const seen = before ? { manifest: before } : await readManifest(store, cluster.name, backup)
+    if (!('manifest' in seen)) return { is: 'damaged', why: seen.problem }
+    const { manifest } = seen
+    known.manifests.set(backup, manifest)
+    if (manifest.cluster.id !== cluster.id) return { is: 'foreign', clusterId: manifest.cluster.id }
+    const [signed, verified, restored] = await Promise.all([
+      sizes.has(signatureName)
+        ? (known.signed.get(backup) ?? whoSigned(store, cluster.name, manifest, trusted))
+        : ({ by: 'nobody' } as const),
+      folder.hasRecord ? readVerified(store, cluster, backup, trusted) : undefined,
+      folder.restored && readRestored(store, cluster.name, backup, folder.restored),
+    ])
+    if (signed.by === 'trusted') known.signed.set(backup, signed)
+    const verification = verified?.signed.by === 'trusted' ? verified : undefined
+    const listed = { backup, written, sizes, hasArchivedObjects }
+    return { is: 'whole', ...listed, manifest, signed, verified, verification, restored }
+  } catch (error) {
+    if (isArchived(error)) return { is: 'archived' }
+    throw error
+  }
+}

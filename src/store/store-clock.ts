@@ -1,0 +1,17 @@
+// Asks a store for the time, by writing a small object.
+import { randomBytes } from 'node:crypto'
+import { gathered, once } from './bytes.ts'
+import { type Store, StoreError } from './store.ts'
+
+/** Undefined if the store fails, or is read-only. A local directory tells the time of this host. */
+export async function readStoreClock(store: Store): Promise<Date | undefined> {
+  const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
+  try {
+    await store.put(key, once(Buffer.from('clock\n')))
+    const [listed] = await gathered(store.list(key)).finally(() => store.delete([key]))
+    return listed?.modified
+  } catch (error) {
+    if (error instanceof StoreError) return undefined
+    throw error
+  }
+}
