@@ -69,7 +69,7 @@ ${runExits}`
       helpValue: 'MASTER',
     }),
     identity: Flags.string({ description: 'age identity file to decrypt the backup', helpValue: 'FILE' }),
-    ...storeFlag('main'),
+    ...storeFlag('the one that has it'),
     ...acceptFlags(),
   }
 

@@ -17,7 +17,10 @@ ${exitList({ FAILED: 'not everything was copied; run it again to continue' })}`
     },
   ]
   static override flags = {
-    from: Flags.string({ description: 'copy from this store to all others', helpValue: 'NAME', default: 'main' }),
+    from: Flags.string({
+      description: 'copy from this store to all others (default: main, after it got the backups that it missed)',
+      helpValue: 'NAME',
+    }),
     plan: Flags.boolean({ description: 'show what would be copied, and exit', exclusive: ['quiet'] }),
     quiet: Flags.boolean({ description: 'print only failures' }),
   }

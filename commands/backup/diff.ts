@@ -2,6 +2,7 @@
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
+import { storeFlag } from '../../src/cli/run-flags.ts'
 
 export default class BackupDiff extends BaseCommand {
   static override summary = 'Compare two backups, or a backup with the running cluster.'
@@ -33,6 +34,7 @@ With --json, the first line describes both sides, and each further line is one d
     stat: Flags.boolean({ description: 'also list znodes whose data is the same but whose version or time differs' }),
     identity: Flags.string({ description: 'age identity file to decrypt the backups', helpValue: 'FILE' }),
     'exit-code': Flags.boolean({ description: 'exit with 3 if there are differences' }),
+    ...storeFlag('the one that has it'),
   }
 
   async run(): Promise<undefined> {

@@ -10,7 +10,7 @@ export default class Backup extends BaseCommand {
 Without a terminal, as in cron, only failures are printed. The result is sent to everyone listed under \`notify\` in the cluster file.
 
 ${exitList({
-  CHECK_FAILED: 'the backup is kept, but it lacks a part, or a second store lacks it',
+  CHECK_FAILED: 'the backup is kept, but it lacks a part, or a store lacks it or has lost one',
   FAILED: 'there is no new backup; earlier ones are unchanged',
   SKIPPED: 'skipped because another run is active',
 })}`
@@ -37,6 +37,11 @@ ${exitList({
       description:
         "files: copy the files of running servers (default); stopped: stop one service on one master at a time while copying its files; api: read ZooKeeper through its API, if you can't read its files",
       options: ['files', 'stopped', 'api'],
+    }),
+    store: Flags.string({
+      description:
+        'write only to this store: main, or a name under `copies` (default: the first that works, then all others)',
+      helpValue: 'NAME',
     }),
     ...acceptFlags(['no-majority-lock', 'single-master-outage']),
     unattended: Flags.boolean({

@@ -8,7 +8,8 @@ import { runFlags, storeFlag } from '../../src/cli/run-flags.ts'
 export default class BackupRemove extends BaseCommand {
   static override summary = 'Delete one backup, after showing it to you.'
   static override description =
-    `For backups that \`dcosctl backup prune\` never deletes: damaged ones, those with a wrong date, and those not signed by anyone you trust.`
+    `For backups that \`dcosctl backup prune\` never deletes: damaged ones, those with a wrong date, and those not signed by anyone you trust.
+The store keeps a record of the removal, so that no host reports the backup as lost. That also works for a backup that is already gone.`
   static override examples = [
     "<%= config.bin %> backup remove 2027-11-20T020000Z-7f3a --reason 'the clock was wrong that night'",
   ]
@@ -22,14 +23,14 @@ export default class BackupRemove extends BaseCommand {
   async run() {
     const { args, flags } = await this.parse(BackupRemove)
     const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { planRemove } = await import('../../src/prune/plan-remove.ts')
+    const { planRemoveOrForget } = await import('../../src/copies/remove.ts')
     const { confirm } = await import('../../src/runs/confirm.ts')
     const { startRun } = await import('../../src/runs/start.ts')
     const { reportRun } = await import('../../src/runs/report.ts')
     const { inStore } = await import('../../src/world/stores.ts')
     return withWorld(flags, async opened => {
       const world = inStore(opened, flags.store)
-      const { plan, preview } = await planRemove(world, args.backup, flags.reason)
+      const { plan, preview } = await planRemoveOrForget(world, args.backup, flags.reason)
       await confirm(plan.cluster.name, plan.title, flags.confirm, preview)
       return this.report(reportRun(await startRun(world, plan, flags)))
     })

@@ -11,13 +11,17 @@ export default class BackupShow extends BaseCommand {
     '<%= config.bin %> backup show 2026-11-20T020000Z-7f3a --json',
   ]
   static override args = { backup: textArgument({ description: 'name of the backup (default: the newest)' }) }
-  static override flags = storeFlag('main')
+  static override flags = storeFlag('the one that has it')
 
   async run() {
     const { args, flags } = await this.parse(BackupShow)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { inStore } = await import('../../src/world/stores.ts')
     const { showBackup } = await import('../../src/backup/show.ts')
-    return this.report(await withWorld(flags, world => showBackup(inStore(world, flags.store), args.backup)))
+    const { locateBackup } = await import('../../src/backup/locate-backup.ts')
+    return withWorld(flags, async world => {
+      const { backup, store } = await locateBackup(world, args.backup, flags.store)
+      return this.report(await showBackup(inStore(world, store), backup))
+    })
   }
 }

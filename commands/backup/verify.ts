@@ -67,7 +67,13 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
     const { args, flags } = await this.parse(BackupVerify)
     const { withWorld } = await import('../../src/lock/with-world.ts')
     const { verifyStores } = await import('../../src/verify/verify-backups.ts')
-    const { text, json, ending } = await withWorld(flags, world => verifyStores(world, args.backup, flags))
+    const { locateBackup } = await import('../../src/backup/locate-backup.ts')
+    const { text, json, ending } = await withWorld(flags, async world => {
+      const found = args.backup === undefined ? undefined : await locateBackup(world, args.backup, flags.store)
+      // A store that can't be verified is a failure, also if another one has the backup.
+      if (!found || found.isMainDown) return verifyStores(world, args.backup, flags)
+      return verifyStores(world, found.backup, { ...flags, store: found.store })
+    })
     this.answer(text)
     if (ending) this.showFailure(ending)
     return json

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { readableBackup } from '../backup/find-backup.ts'
+import { locateBackup } from '../backup/locate-backup.ts'
 import { pinnedNamed } from '../backup/pinned-object.ts'
 import { type DcosctlError, wrongUsage } from '../base/errors.ts'
 import { type AppOrPod, type AppsAndGroups, appsAndPodsIn, contentsOf } from '../marathon/apps-in-groups.ts'
@@ -12,6 +13,7 @@ import { type LiveMarathon, readLiveMarathon } from '../marathon/live-settings.t
 import type { GroupSettings } from '../marathon/rules/settings.ts'
 import { sha256 } from '../store/bytes.ts'
 import { leadingMarathon } from '../survey/marathon.ts'
+import { inStore } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { contentsOfFile, rootOf } from './deploy/wanted.ts'
 import { readDefinitionFiles } from './files.ts'
@@ -69,7 +71,8 @@ export async function appsFrom(
 ): Promise<AppsAndGroups | LiveMarathon> {
   if (name === 'live') return liveMarathon(world)
   if (isPathOfApps(name)) return readAppFiles([name])
-  const store = await world.store()
-  const backup = await readableBackup(world, name)
+  const found = await locateBackup(world, name)
+  const there = inStore(world, found.store)
+  const [store, backup] = [await there.store(), await readableBackup(there, found.backup)]
   return contentsOf(await rootOf(world, pinnedNamed(store.where, backup, 'marathon/groups.json', { identity })))
 }

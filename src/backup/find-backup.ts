@@ -1,27 +1,28 @@
 // Finds the backup that a command is about: the named one, or the newest.
+
 import { DcosctlError } from '../base/errors.ts'
 import { type Cluster, readManifest } from '../store/backups.ts'
 import type { AssessedBackup, Catalog } from '../store/catalog.ts'
+import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import type { Manifest } from '../store/manifest.ts'
 import type { Store } from '../store/store.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
-import type { World } from '../world/world.ts'
-
-type WithStore = Pick<World, 'file' | 'signing' | 'store'>
+import type { WithStore } from '../world/world.ts'
 
 /** `latest`, or no name, means the newest, good or not. @throws DcosctlError CHECK_FAILED if there is none */
 export async function chosenName(world: WithStore, named: string | undefined, listed?: Catalog): Promise<string> {
   if (named !== undefined && named !== 'latest') return named
   for await (const entry of (listed ?? (await catalogOf(world))).newestFirst())
     if (entry.is !== 'foreign') return entry.backup
-  throw noBackup(await world.store(), world.file.cluster)
+  const store = await world.store()
+  throw noBackup(store, world.file.cluster, await findDeletedBackupsHint(store))
 }
 
-export const noBackup = (store: Store, cluster: Cluster): DcosctlError =>
+export const noBackup = (store: Store, cluster: Cluster, hint?: DeletedBackupsHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what: `There is no backup of ${cluster.name} in ${store.where}.`,
+    what: `There is no backup of ${cluster.name} in ${store.where}.${hint ? ` ${hint.says}` : ''}`,
     state: 'Nothing was changed.',
-    next: ['take a backup:  dcosctl backup'],
+    next: [...(hint ? [hint.next] : []), 'take a backup:  dcosctl backup'],
   })
 
 /** Does not list the store for a backup that is named. @throws DcosctlError CHECK_FAILED if it is missing, damaged or from another cluster */
@@ -29,7 +30,8 @@ export async function readableBackup(world: WithStore, named: string | undefined
   const [store, { cluster }] = [await world.store(), world.file]
   const backup = await chosenName(world, named)
   const seen = await readManifest(store, cluster.name, backup)
-  if (!('manifest' in seen)) throw unusable(store, `${backup}: ${seen.problem}.`)
+  if (!('manifest' in seen))
+    throw unusable(store, `${backup}: ${seen.problem}.`, seen.missing ? await findDeletedBackupsHint(store) : undefined)
   if (seen.manifest.cluster.id !== cluster.id)
     throw unusable(store, `${backup} was taken from another cluster (${seen.manifest.cluster.id}).`)
   return seen.manifest
@@ -45,9 +47,9 @@ export async function assessedBackup(world: WithStore, named: string | undefined
   throw unusable(await world.store(), `${backup}: the store does not list its manifest.`)
 }
 
-const unusable = (store: Store, what: string): DcosctlError =>
+const unusable = (store: Store, what: string, hint?: DeletedBackupsHint): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
-    what,
+    what: hint ? `${what} ${hint.says}` : what,
     state: `Nothing was changed in ${store.where}.`,
-    next: ['see all backups:  dcosctl backup list'],
+    next: ['see all backups:  dcosctl backup list', ...(hint ? [hint.next] : [])],
   })

@@ -59,7 +59,7 @@ export const givenFlags = (
   { flags: seen }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },
 ): readonly string[] => Object.keys(flags).filter(name => seen[name]?.setFromDefault !== true)
 
-export const storeFlag = (byDefault: 'main' | 'all') => ({
+export const storeFlag = (byDefault: 'main' | 'all' | 'the one that has it') => ({
   store: Flags.string({
     description: `use this store: main, or a name under \`copies\` (default: ${byDefault})`,
     helpValue: 'NAME',

@@ -1,19 +1,25 @@
 // Copies backups to the other stores: a new one, or all that they lack.
+
 import { because, DcosctlError, remedyOf, wrongUsage } from '../base/errors.ts'
 import type { Report } from '../cli/base-command.ts'
 import { mainStore } from '../config/schema.ts'
 import { progressLine } from '../output/progress-line.ts'
+import { points, textColumns, wrap } from '../plan/wrap.ts'
 import type { PruneRules } from '../prune/decide.ts'
 import { pruneRulesOf } from '../prune/read-back.ts'
-import type { Backups } from '../store/catalog.ts'
+import type { AssessedBackup, Backups } from '../store/catalog.ts'
 import { copyBackup } from '../store/copy-backup.ts'
 import type { Manifest } from '../store/manifest.ts'
+import { oldestFirst } from '../store/order.ts'
+import { wasRemoved } from '../store/removed.ts'
 import { copyRestored } from '../store/restored.ts'
 import { StoreError } from '../store/store.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
-import { adviceFor, copyNames, inStore, storeNames } from '../world/stores.ts'
+import { adviceFor, copyNames, inStore, storeNameOf, storeNames } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
+import { describeLosses, findLostBackup, forgetLoss, recordWritten } from './lost.ts'
 import { missingBackups, missingRestoreRecords } from './missing.ts'
+import { readWritten, updateWritten } from './written.ts'
 
 export interface CopyResult {
   /** The name of a store. */
@@ -25,15 +31,60 @@ export interface CopyResult {
   readonly remedy?: string | undefined
 }
 
-/** From the main store to every other one. */
-export async function copyNewBackup(world: World, manifest: Manifest): Promise<readonly CopyResult[]> {
+/** From the store of `world` to the others. */
+export async function copyNewBackup(
+  world: World,
+  manifest: Manifest,
+  targets: readonly string[] = storeNames(world),
+): Promise<readonly CopyResult[]> {
+  const from = storeNameOf(world)
   const results: CopyResult[] = []
-  for (const to of copyNames(world)) results.push(...(await copyInTurn(world, mainStore, to, [manifest])))
+  for (const to of targets.filter(name => name !== from)) {
+    const copied = await copyInTurn(world, from, to, [manifest])
+    // The copy is good without the record.
+    if (!hasFailed(copied)) await recordWritten(inStore(world, to), manifest.backup).catch(() => undefined)
+    results.push(...copied)
+  }
+  return results
+}
+
+const hasFailed = (results: readonly CopyResult[]): boolean => results.some(({ status }) => status === 'failed')
+
+/**
+ * Gives the main store the backups that were taken while it was down. Older gaps stay: a lifecycle rule may have made
+ * them. So does a store that has lost backups: filling an empty mount point would hide that.
+ * @param newBackup has just been written to it
+ * @throws StoreError if the main store fails
+ */
+export async function catchUpMain(
+  world: World,
+  sources: readonly string[],
+  { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
+): Promise<readonly CopyResult[]> {
+  if (sources.length === 0 || (await findLostBackup(world))?.isHidden === false) return []
+  const [store, { awaited }] = [await world.store(), await readWritten(world)]
+  const { assessed } = await backupsInStore(world, mainStore)
+  const newest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
+  const results: CopyResult[] = []
+  const isWanted = async (one: AssessedBackup) =>
+    (!newest || oldestFirst(one, newest) > 0 || awaited.includes(one.backup)) &&
+    !results.some(({ backup, status }) => backup === one.backup && status !== 'failed') &&
+    !(await wasRemoved(store, world.file.cluster.name, one.backup))
+  let hasSeenAll = sources.length === copyNames(world).length
+  for (const from of sources) {
+    // The copy to that store reports why it fails.
+    const source = await backupsInStore(world, from).catch(() => undefined)
+    if (source) results.push(...(await fill(world, source, mainStore, { from, plan }, isWanted)))
+    else hasSeenAll = false
+  }
+  if (awaited.length > 0 && hasSeenAll && !plan && !hasFailed(results))
+    await updateWritten(world, () => ({ awaited: [] }))
   return results
 }
 
 interface CopyFlags {
-  readonly from: string
+  /** Without it, the main store first gets what it missed, and is then the source. */
+  readonly from?: string | undefined
   readonly plan: boolean
   readonly quiet: boolean
 }
@@ -43,18 +94,24 @@ export async function copyMissing(
   world: World,
   flags: CopyFlags,
 ): Promise<Report<{ readonly from: string; readonly backups: readonly CopyResult[] }>> {
-  const { from, plan, quiet } = flags
+  const { from = mainStore, plan, quiet } = flags
   if (copyNames(world).length === 0)
     throw wrongUsage(
       'The cluster file names no second store.',
       'add one:  copies: { offsite: { directory: /mnt/offsite } }',
     )
+  const isChosen = flags.from !== undefined
+  const losses = isChosen ? [] : await describeLosses(world)
+  const results = isChosen ? [] : [...(await catchUpMain(world, copyNames(world), { plan }))]
   const source = await backupsInStore(world, from)
-  const results: CopyResult[] = []
-  for (const to of storeNames(world).filter(name => name !== from))
-    results.push(...(await fill(world, source, to, flags).catch(error => [failure(to, error)])))
+  for (const to of storeNames(world).filter(name => name !== from)) {
+    const copied = await fill(world, source, to, { from, plan }).catch(error => [failedCopy(to, error)])
+    if (isChosen && !plan && !hasFailed(copied)) await forgetLoss(inStore(world, to))
+    results.push(...copied)
+  }
 
   const lines = [
+    ...losses.flatMap(({ says, next }) => [...wrap(`Warning: ${says}`, textColumns, '  '), ...points(next)]),
     ...results.flatMap(({ status, backup, to }) =>
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
     ),
@@ -92,10 +149,13 @@ async function fill(
   world: World,
   source: Backups,
   to: string,
-  { from, plan }: CopyFlags,
+  { from, plan }: { readonly from: string; readonly plan: boolean },
+  isWanted: (backup: AssessedBackup) => Promise<boolean> = async () => true,
 ): Promise<readonly CopyResult[]> {
   const target = await backupsInStore(world, to)
-  const missing = missingBackups(source, target, rulesForCopies(world), new Date())
+  const missing: AssessedBackup[] = []
+  for (const one of missingBackups(source, target, rulesForCopies(world), new Date()))
+    if (await isWanted(one)) missing.push(one)
   // Only a person may remove what can't be verified.
   const inTheWay = problemsIn(target)
   const blocked = missing
@@ -144,8 +204,8 @@ async function copyInTurn(
       results.push({ to, backup, status: 'copied' })
     } catch (error) {
       const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
-      const look = isOfThisBackup ? `see what is wrong:  dcosctl backup verify ${backup}` : undefined
-      results.push({ ...failure(to, error, look), backup })
+      const look = isOfThisBackup ? adviceFor(from, `see what is wrong:  dcosctl backup verify ${backup}`) : undefined
+      results.push({ ...failedCopy(to, error, look), backup })
       if (!isOfThisBackup) break
     }
   }
@@ -153,7 +213,7 @@ async function copyInTurn(
   return results
 }
 
-const failure = (to: string, error: unknown, otherwise?: string): CopyResult => ({
+export const failedCopy = (to: string, error: unknown, otherwise?: string): CopyResult => ({
   to,
   status: 'failed',
   why: because(error),
@@ -167,7 +227,7 @@ export function sayFailedCopies(results: readonly CopyResult[]): {
   const failed = results.filter(({ status }) => status === 'failed')
   return {
     what: failed.map(
-      ({ backup, to, why }) => `${backup ? `${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
+      ({ backup, to, why }) => `${backup ? `Backup ${backup} was not` : 'Nothing was'} copied to ${to}: ${why}.`,
     ),
     next: [...new Set(failed.flatMap(({ remedy }) => remedy ?? []))],
   }

@@ -1,11 +1,13 @@
 // Answers `backup list`: the backups of one store, and how the other stores differ.
+
 import { assessmentJson, backupTable } from '../backup/report.ts'
 import { versionsOfMasters } from '../backup/versions-of-masters.ts'
 import { because } from '../base/errors.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { mainStore } from '../config/schema.ts'
-import { textColumns, wrap } from '../plan/wrap.ts'
+import { points, textColumns, wrap } from '../plan/wrap.ts'
 import { assessBackup } from '../store/assessment.ts'
+import { findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { adviceFor, copyNames, inStore, withOtherStores } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { backupsInStore, rulesForCopies } from './copy.ts'
@@ -22,7 +24,7 @@ type CopyState =
 
 /** @param only asks no other store. @throws StoreError, DcosctlError */
 export async function backupList(world: World, only: string | undefined) {
-  const { where } = await inStore(world, only).store()
+  const store = await inStore(world, only).store()
   const [listed, running, ...others] = await Promise.all([
     backupsInStore(world, only).catch(error => Promise.reject(withOtherStores(world, only, error))),
     versionsOfMasters(world.file),
@@ -41,7 +43,7 @@ export async function backupList(world: World, only: string | undefined) {
   })
   const { assessed, archived, foreign, leftovers } = backups
   const json = {
-    store: where,
+    store: store.where,
     whole: assessed.map(({ manifest }) => manifest),
     archived,
     damaged: [
@@ -55,7 +57,9 @@ export async function backupList(world: World, only: string | undefined) {
     restorable: assessed.map(one => ({ backup: one.backup, ...assessmentJson(one), lacks: one.gaps })),
     copies,
   }
-  const text = [adviceFor(only, backupTable(backups, now)), ...copies.flatMap(sayCopy)].join('\n')
+  const hint = assessed.length === 0 ? await findDeletedBackupsHint(store) : undefined
+  const hinted = hint ? [hint.says, ...points([hint.next])] : []
+  const text = [adviceFor(only, backupTable(backups, now)), ...hinted, ...copies.flatMap(sayCopy)].join('\n')
   return { text, json, ending: undefined }
 }
 

@@ -3,6 +3,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
+import { locateBackup } from '../backup/locate-backup.ts'
 import { DcosctlError, wrongUsage } from '../base/errors.ts'
 import { withScratchFolder } from '../files/scratch-folder.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
@@ -11,6 +12,7 @@ import { isInSubtree } from '../inspect/subtree.ts'
 import { writeLines } from '../inspect/write-lines.ts'
 import { progressLine } from '../output/progress-line.ts'
 import { toStderr } from '../output/terminal.ts'
+import { adviceFor, inStore } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { diffText } from './diff-text.ts'
 import { type DiffSource, type OpenedSnapshot, openSnapshot } from './opened-snapshot.ts'
@@ -23,6 +25,7 @@ export interface DiffFlags {
   readonly path?: string | undefined
   readonly all: boolean
   readonly stat: boolean
+  readonly store?: string | undefined
   readonly identity?: string | undefined
   readonly exitCode: boolean
   readonly json: boolean
@@ -41,11 +44,12 @@ export async function diffBackups(
 ): Promise<DcosctlError | undefined> {
   if (flags.path !== undefined && !flags.path.startsWith('/'))
     throw wrongUsage(`--path ${flags.path}: a path starts with /.`)
-  const [before, after] = [await sourceNamed(world, names[0], flags), await sourceNamed(world, names[1], flags)]
+  const first = await sourceNamed(world, names[0], flags)
+  const [before, after] = [first.source, (await sourceNamed(world, names[1], flags)).source]
   const line = progressLine(process.stderr)
   const differ = await withScratchFolder(roomFor([before, after]), async folder => {
     const sides = await openBoth([before, after], folder, line.show).finally(() => line.close())
-    return flags.json ? writeJson(sides, flags, out) : writeText(world, sides, flags, out)
+    return flags.json ? writeJson(sides, flags, out) : writeText(first.world, sides, flags, out)
   })
   if (!differ || !flags.exitCode) return undefined
   return new DcosctlError('CHECK_FAILED', {
@@ -54,9 +58,16 @@ export async function diffBackups(
   })
 }
 
-async function sourceNamed(world: World, name: string, { identity }: DiffFlags): Promise<DiffSource> {
-  if (name === live) return liveSource(world, new AbortController().signal)
-  return backupSource(world, await world.store(), name, identity)
+/** `world`: with the store that has it. */
+async function sourceNamed(
+  opened: World,
+  name: string,
+  flags: DiffFlags,
+): Promise<{ readonly source: DiffSource; readonly world: World }> {
+  if (name === live) return { source: await liveSource(opened, new AbortController().signal), world: opened }
+  const { backup, store } = await locateBackup(opened, name, flags.store)
+  const world = inStore(opened, store)
+  return { source: await backupSource(world, await world.store(), backup, flags.identity), world }
 }
 
 /** Bytes of ZooKeeper's files. Unknown for a live cluster. */
@@ -110,7 +121,7 @@ async function writeText(world: World, sides: Sides, flags: DiffFlags, out: Writ
   await writeLines([text], out)
   const isWithCluster = after.name === live && before.name !== live
   const hint = isWithCluster && !flags.exitCode && (await sayWhatNext(world, before.name, { deleted, changes }, flags))
-  if (hint) toStderr(`\n${hint}\n`)
+  if (hint) toStderr(`\n${adviceFor(flags.store, hint)}\n`)
   return changes.length + summary.groups.length > 0
 }
 

@@ -4,15 +4,26 @@ import { statfs } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import type { Verdict } from '../plan/types.ts'
 import { guardFor } from '../store/directory-silence.ts'
+import { inStore, storeNames, storeSettings } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 
 /** Of file systems that are on another machine (linux/magic.h): NFS, SMB, CIFS, Ceph, AFS; FUSE as a rule. */
 const remote: readonly number[] = [0x6969, 0xfe534d42, 0xff534d42, 0x00c36400, 0x5346414f, 0x65735546]
 
-/** There is a remedy unless they are safe there. @throws DcosctlError if there is no store, or it does not answer */
-export async function backupPlace(world: World): Promise<Pick<Verdict, 'saw' | 'remedy'>> {
+type Place = Pick<Verdict, 'saw' | 'remedy'>
+
+/** There is a remedy unless one store is safe. @throws DcosctlError if there is no store; StoreError if one does not answer */
+export async function backupPlace(world: World): Promise<Place> {
+  const places = await Promise.all(storeNames(world).map(name => placeOf(inStore(world, name))))
+  const saw = places.map(place => place.saw).join('; ')
+  const remedy = places.some(place => place.remedy === undefined) ? undefined : places[0]?.remedy
+  return remedy === undefined ? { saw } : { saw, remedy }
+}
+
+async function placeOf(world: World): Promise<Place> {
   const store = await world.store()
-  const { store: place, nodes } = world.file
+  const { nodes } = world.file
+  const place = storeSettings(world)
   if (place && 's3' in place) {
     const stays = await store.staysAfterRemoval()
     if (stays?.isSuspended)
@@ -23,6 +34,7 @@ export async function backupPlace(world: World): Promise<Pick<Verdict, 'saw' | '
     if (stays) return { saw: stays.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
   }
+  for await (const _ of store.list(`${world.file.cluster.name}/`)) break // It fails if the directory is gone.
   const own = Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address))
   const known = [...[...world.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
   const isNode = known.some(address => own.includes(address))

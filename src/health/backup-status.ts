@@ -4,9 +4,10 @@ import { sayLimits } from '../backup/restorable-text.ts'
 import { ageOf } from '../config/duration.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
 import { factsOf, installedFor } from '../schedule/installed.ts'
-import { problemsOf } from '../schedule/show.ts'
+import { scheduleProblems } from '../schedule/show.ts'
 import { assessBackup } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
+import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { findEarlier, findNewestGood } from '../store/newest-good.ts'
 import { figuresIn, findLosses, shrinking, znodesIn } from '../store/shrunk.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
@@ -30,6 +31,8 @@ export interface BackupStatus {
   readonly apps: { readonly backup: string; readonly count: number } | null
   /** The same of the good one before it. */
   readonly appsBefore?: { readonly backup: string; readonly count: number } | null
+  /** If there is none in a bucket that keeps old versions. */
+  readonly deletedHint?: DeletedBackupsHint | undefined
   /** Newer backups that don't count, and why. */
   readonly passedOver: readonly { readonly backup: string; readonly why: string; readonly details?: string }[]
 }
@@ -40,7 +43,8 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
   const { newest, passedOver } = await findNewestGood(catalog)
   const others = passedOver.map(({ backup, brief, why }) => ({ backup, why: brief, details: why }))
   const apps = appsIn(newest ? [newest] : passedOver.flatMap(({ assessed }) => assessed ?? []).slice(0, 1))
-  if (!newest) return { newest: null, apps, passedOver: others }
+  if (!newest)
+    return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await world.store()) }
   const { backup, finished, manifest } = newest
   const [running, earlier] = await Promise.all([versions, findEarlier(catalog, newest)])
   const manifests = earlier.map(one => one.manifest)
@@ -66,7 +70,7 @@ function appsIn(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
   return null
 }
 
-export function sayBackups({ newest, passedOver }: BackupStatus, now: Date): readonly string[] {
+export function sayBackups({ newest, passedOver, deletedHint }: BackupStatus, now: Date): readonly string[] {
   const found = newest
     ? `${newest.backup}, ${ageOf(newest.finished, now)} old`
     : passedOver.length > 0
@@ -76,19 +80,24 @@ export function sayBackups({ newest, passedOver }: BackupStatus, now: Date): rea
   return [
     found,
     ...(newest?.limits ?? []),
+    ...(deletedHint ? [deletedHint.says] : []),
     ...(bad.length > 0 ? [`${newest ? 'Newer, but not usable' : 'Not usable'}: ${bad.join(', ')}`] : []),
   ]
 }
 
 /** Null if none is scheduled on this host. */
-export type Nightly = { readonly cron: string; readonly problems: readonly string[] } | null
+export type Nightly = {
+  readonly cron: string
+  readonly problems: readonly string[]
+  readonly next?: readonly string[]
+} | null
 
 export async function nightlyHere(cluster: string): Promise<Nightly> {
   const installed = await installedFor(cluster)
   if (installed.length === 0) return null
-  const problems = (await Promise.all(installed.map(problemsOf))).flat()
+  const problems = (await Promise.all(installed.map(each => scheduleProblems(each, new Date())))).flat()
   const [cron = '?'] = installed.flatMap(each => factsOf(each)?.cron ?? [])
-  return { cron, problems: problems.map(({ what }) => what) }
+  return { cron, problems: problems.map(({ what }) => what), next: problems.map(({ next }) => next) }
 }
 
 export function sayNightly(nightly: Nightly): readonly string[] {

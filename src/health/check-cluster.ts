@@ -1,5 +1,6 @@
 // Runs `dcosctl check`.
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { wrongUsage } from '../base/errors.ts'
 import type { Severity } from '../base/severity.ts'
 import type { Report } from '../cli/base-command.ts'
@@ -8,11 +9,12 @@ import { clusterFilePlaces, loadClusterFile } from '../config/load.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { recordFreeSpace } from '../disk/growth.ts'
 import { withWorld, withWorldOf } from '../lock/with-world.ts'
+import { points } from '../plan/wrap.ts'
 import type { checkBeforeUpgrade } from '../runs/before-upgrade.ts'
 import { beginAgentLogins } from '../survey/some-agents.ts'
 import { isEnsemble } from '../world/kind.ts'
 import { type ConfigFlag, loadConfig } from '../world/open-store.ts'
-import { causeLines } from './causes/say-causes.ts'
+import { causeLines, remediesOf } from './causes/say-causes.ts'
 import { runHealthChecks, selectChecks } from './check.ts'
 import { withCauses } from './check-causes.ts'
 import { withGauges } from './gauges.ts'
@@ -25,6 +27,7 @@ import { rebuildAdvice } from './rebuild-advice.ts'
 import { checkFailure, checkTable, findingsPage, mildAdvice } from './report.ts'
 import { sayStrictMode } from './say-strict-mode.ts'
 import { waitForNextLook } from './second-look.ts'
+import { findSilentFailures } from './silent-failures.ts'
 
 interface CheckFlags extends ConfigFlag {
   readonly name: string | undefined
@@ -68,6 +71,7 @@ export async function checkCluster(flags: CheckFlags): Promise<Report<ReturnType
       runHealthChecks(world, checks, history, all ? waitForNextLook : undefined)
     if (name === undefined && hasBasics) beginAgentLogins(world)
     const looksForCauses = isDcos && name === undefined && hasBasics && format === 'text'
+    const silentFailures = name === undefined && hasBasics && !all && format === 'text' ? findSilentFailures(world) : []
     const { checks, causes } = looksForCauses
       ? await withCauses(world, asked, run)
       : { checks: await run(asked), causes: [] }
@@ -76,17 +80,24 @@ export async function checkCluster(flags: CheckFlags): Promise<Report<ReturnType
     const open = checks.filter(({ cause }) => isDcos && cause === undefined)
     const [advice, reason] = await Promise.all([rebuildAdvice(world, open), sayStrictMode(world, open)])
     const ending = checkFailure(cluster.name, checks, failOn, advice, reason, causes)
+    // While the cluster is in trouble, nobody waits for a store.
+    const silent = await (ending ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
     const pages = {
       prometheus: () => checkMetrics(cluster, checks, gauges),
       junit: () => junitXml(cluster.name, checks, failOn),
       text: () =>
         [
-          ...causeLines(causes),
+          ...causeLines([...causes, ...silent]),
           all ? findingsPage(checks, failOn, colours) : checkTable(checks, colours),
           ...(isDcos || all || ending ? [] : mildAdvice(checks, failOn, '\nWhat to do:')),
+          ...(silent.length > 0 ? ['', 'About backups, try this:', ...points(remediesOf(silent))] : []),
         ].join('\n'),
     }
-    return { text: pages[format](), json: checkJson(cluster, ending === undefined, checks, causes), ending }
+    return {
+      text: pages[format](),
+      json: checkJson(cluster, ending === undefined, checks, [...causes, ...silent]),
+      ending,
+    }
   })
 }
 

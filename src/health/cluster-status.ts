@@ -2,6 +2,7 @@
 
 import type { AgentStanding } from '../cluster/agent-standing.ts'
 import type { Leads } from '../cluster/facts.ts'
+import type { StoreState } from '../copies/store-states.ts'
 import type { MasterHealth } from '../mesos/master.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { RefusedAgent } from '../survey/refused-agents.ts'
@@ -99,7 +100,9 @@ export interface ClusterAnswers {
   readonly apps: Answer<Apps>
   /** Which run holds the lock on the cluster. */
   readonly lock: Answer<string | null>
+  /** Of the main store. */
   readonly backup: Answer<BackupStatus>
+  readonly stores?: Answer<readonly StoreState[]>
   /** Whether backups are scheduled on this host. */
   readonly nightly: Answer<Nightly>
 }

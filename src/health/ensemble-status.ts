@@ -1,6 +1,8 @@
 // `dcosctl status` of a ZooKeeper ensemble. If one part fails, the others still appear.
+
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { table } from '../cli/table.ts'
+import { type StoreState, storeStates } from '../copies/store-states.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { foldLine } from '../plan/wrap.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
@@ -18,6 +20,7 @@ import {
 import { type Answer, knownNow } from './cluster-status.ts'
 import { sayOr } from './status-page.ts'
 import { lockOf } from './status-parts.ts'
+import { sayStores, storeProblems } from './store-status.ts'
 
 interface MemberRow {
   readonly name: string
@@ -31,6 +34,7 @@ export interface EnsembleStatus {
   readonly members: readonly MemberRow[]
   readonly lock: Answer<string | null>
   readonly backup: Answer<BackupStatus>
+  readonly stores?: Answer<readonly StoreState[]>
   readonly nightly: Answer<Nightly>
   readonly next: readonly string[]
 }
@@ -41,21 +45,26 @@ export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
     const { mode, zxid, version = null } = await serverState(world, name)
     return { mode, zxid: hex(zxid), version }
   }
-  const [members, held, backup, nightly] = await Promise.all([
+  const [members, held, backup, stores, nightly] = await Promise.all([
     Promise.all(
       masters.map(async ({ name, address }) => ({ name, address, server: await answerTo(() => serverOf(name)) })),
     ),
     answerTo(() => lockOf(world)),
     answerTo(() => backupStatus(world, Promise.resolve([]))),
+    answerTo(() => storeStates(world)),
     answerTo(() => nightlyHere(cluster.name)),
   ])
   const lock = 'value' in held ? { value: held.value?.says ?? null } : { trouble: held.trouble }
   const areServing = members.every(({ server }) => 'value' in server)
-  const next = knownNow(held)?.run.next ?? (areServing ? [] : ['see what to do:  dcosctl check'])
-  return { kind: 'zookeeper', cluster, members, lock, backup, nightly, next }
+  const upkeep = [...storeProblems(stores).flatMap(problem => problem.next), ...(knownNow(nightly)?.next ?? [])]
+  const next = knownNow(held)?.run.next ?? (areServing ? upkeep : ['see what to do:  dcosctl check'])
+  return { kind: 'zookeeper', cluster, members, lock, backup, stores, nightly, next }
 }
 
-export function ensemblePage({ cluster, members, lock, backup, nightly, next }: EnsembleStatus, now: Date): string {
+export function ensemblePage(
+  { cluster, members, lock, backup, stores, nightly, next }: EnsembleStatus,
+  now: Date,
+): string {
   const rows = members.map(({ name, address, server }) =>
     'value' in server
       ? [name, address, server.value.mode, server.value.version ?? '?', server.value.zxid]
@@ -75,6 +84,7 @@ export function ensemblePage({ cluster, members, lock, backup, nightly, next }: 
       'Backup',
       sayOr(backup, backups => sayBackups(backups, now), now),
     ),
+    ...paragraph('Stores', [...sayStores(stores, now), ...storeProblems(stores).map(({ says }) => says)]),
     ...paragraph('Nightly', sayOr(nightly, sayNightly, now)),
     ...(next.length > 0 ? ['', 'Try this:', ...next.flatMap(line => foldLine(`  * ${withoutLineBreaks(line)}`))] : []),
   ].join('\n')

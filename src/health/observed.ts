@@ -2,6 +2,7 @@
 
 import { because } from '../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
+import { storeStates } from '../copies/store-states.ts'
 import { exhibitor } from '../dcos/exhibitor.ts'
 import { upkeepOf } from '../ensemble/upkeep.ts'
 import { apps, deployments } from '../marathon/marathon.ts'
@@ -13,6 +14,7 @@ import type { Check } from '../plan/checks.ts'
 import type { NodeName } from '../plan/types.ts'
 import { checkers } from '../runs/checks.ts'
 import type { AssessedBackup, Catalog } from '../store/catalog.ts'
+import { findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { findEarlier, findNewestGood } from '../store/newest-good.ts'
 import { adminRouterCertificate } from '../survey/certificate.ts'
 import { memberHost } from '../survey/ensemble.ts'
@@ -27,6 +29,7 @@ import { serverCounters, serverState } from '../survey/zookeeper-server.ts'
 import { memberNamed } from '../world/kind.ts'
 import { masterNames, serviceOn, type World } from '../world/world.ts'
 import { backupPlace } from './backup-place.ts'
+import { nightlyHere } from './backup-status.ts'
 import type { Reading } from './history.ts'
 
 /** The answer of one node, or why there is none. */
@@ -103,6 +106,9 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
     damagedBackups: async () =>
       (await findNewestGood(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
     backupPlace: () => backupPlace(world),
+    stores: remembered(() => storeStates(world)),
+    deletedBackupsHint: () => world.store().then(findDeletedBackupsHint, () => undefined),
+    nightly: () => nightlyHere(world.file.cluster.name),
     /** Masters on which this service answers this machine without SSH and without a login. */
     async answeringAnybody(service: keyof typeof harmless) {
       const { port, path } = harmless[service]

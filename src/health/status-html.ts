@@ -1,4 +1,5 @@
 // The page of `dcosctl status --html`. Pure.
+
 import { type Html, html, htmlFacts, htmlList, htmlPage, htmlTable } from '../output/html.ts'
 import { sayLostLogs } from '../survey/lost-logs.ts'
 import { sayBackups, sayNightly } from './backup-status.ts'
@@ -7,6 +8,7 @@ import { sayCauses } from './causes/say-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import { cellNow as cell, sayOr } from './status-page.ts'
 import { masterTroubles, sayAgents, sayApps, sayQuorum } from './status-words.ts'
+import { sayStores } from './store-status.ts'
 
 /** For a page that cron writes, on a wall. */
 const reloadsAfterSeconds = 60
@@ -32,7 +34,7 @@ ${htmlFacts([
   ['Agents', sayOr(status.agents, sayAgents, now)],
   ['Apps', sayOr(status.apps, sayApps, now)],
   ['Run', sayOr(status.lock, lock => [lock ?? 'none'], now)],
-  ['Backup', sayOr(status.backup, backup => sayBackups(backup, now), now)],
+  ['Backup', [...sayOr(status.backup, backup => sayBackups(backup, now), now), ...sayStores(status.stores, now)]],
   ['Nightly', sayOr(status.nightly, sayNightly, now)],
 ])}`,
     reloadsAfterSeconds,

@@ -2,6 +2,7 @@
 
 import { hostname } from 'node:os'
 import { Failed } from '../base/errors.ts'
+import { storeStates } from '../copies/store-states.ts'
 import { marathonRuns } from '../marathon/marathon.ts'
 import { hasLostMajority, type MasterHealth } from '../mesos/master.ts'
 import { lastBackupPath, readLastBackup } from '../schedule/nightly/record.ts'
@@ -43,7 +44,11 @@ export function oneLook(
 
 /** Without a look into the store. */
 export async function causesInCluster(world: World): Promise<readonly Cause[]> {
-  const { causes } = await statusOfCluster({ ...world, store: () => Promise.reject(new Failed('it was not asked')) })
+  const { causes } = await statusOfCluster({
+    ...world,
+    file: { ...world.file, store: undefined },
+    store: () => Promise.reject(new Failed('it was not asked')),
+  })
   return causes.filter(cause => !backupCauses.some(({ id }) => id === cause.id))
 }
 
@@ -87,6 +92,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     apps: asking(() => appsOf(world)),
     lock: asking(() => lockOf(world), someTime),
     backup: asking((versions: Promise<readonly string[]>) => backupStatus(world, versions), longTime),
+    stores: asking(() => storeStates(world), longTime),
     nightly: asking(() => nightlyHere(cluster.name), longTime),
   }
   return async now => {
@@ -99,12 +105,13 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     const [agents, apps] = [ask.agents(now), ask.apps(now)]
     const locked = ask.lock(now)
     const [leftovers, onSteps] = [ask.leftovers(now, locked), Promise.all(ask.steps.map(step => step(now)))]
-    const [znodes, lastTry, lostLogs, lock, backup, nightly, onAgents, ...onMasters] = await Promise.all([
+    const [znodes, lastTry, lostLogs, lock, backup, stores, nightly, onAgents, ...onMasters] = await Promise.all([
       ask.znodes(now).then(knownNow),
       ask.lastTry(now).then(knownNow),
       ask.lostLogs(now),
       locked,
       ask.backup(now, versions),
+      ask.stores(now),
       ask.nightly(now),
       ask.onAgents(now, agents, apps),
       ...ask.onMasters.map(async ([name, look]) => [name, await look(now)] as const),
@@ -116,6 +123,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
       agents: await agents,
       apps: await apps,
       backup,
+      stores,
       nightly,
       lock: saidOf(lock, held => held?.says ?? null),
     }

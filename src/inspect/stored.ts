@@ -1,5 +1,7 @@
 // Opens ZooKeeper's files of a backup in the store, for `inspect zookeeper latest`.
+
 import { readableBackup } from '../backup/find-backup.ts'
+import { locateBackup } from '../backup/locate-backup.ts'
 import { pinned } from '../backup/pinned-object.ts'
 import { decrypterFor } from '../config/identity-file.ts'
 import type { DataFiles } from '../formats/zookeeper/data-files.ts'
@@ -8,6 +10,7 @@ import { toStderr } from '../output/terminal.ts'
 import { openObject } from '../store/open-object.ts'
 import { saySigned, whoSigned } from '../store/signed.ts'
 import { loadConfig, openStore, signingFor } from '../world/open-store.ts'
+import { inStore } from '../world/stores.ts'
 
 export interface StoreAccess {
   readonly config?: string | undefined
@@ -24,9 +27,11 @@ export interface StoredFiles {
 /** Nothing is written to this host's disk. @throws DcosctlError, StoreError */
 export async function storedFiles(named: string, { config, identity }: StoreAccess): Promise<StoredFiles> {
   const file = await loadConfig({ config })
-  const store = await openStore(file)
   const signing = signingFor(file, process.env)
-  const manifest = await readableBackup({ file, signing, store: async () => store }, named)
+  const main = { file, signing, store: () => openStore(file) }
+  const found = await locateBackup(main, named)
+  const world = inStore(main, found.store)
+  const [store, manifest] = [await world.store(), await readableBackup(world, found.backup)]
   const place = { store, cluster: file.cluster.name, backup: manifest.backup }
   const signed = await whoSigned(store, place.cluster, manifest, await signing.trusted())
   if (signed.by !== 'trusted') toStderr(`Warning: ${place.backup} is ${saySigned(signed)}.\n`)

@@ -1,7 +1,7 @@
 // Writes metrics of the latest backup for the node exporter's textfile collector. Pure.
 import { exitCodes } from '../base/errors.ts'
 import { prometheusText } from '../formats/prometheus.ts'
-import { type Begun, type Ended, type GoodBackup, secondsOf } from './night.ts'
+import { type Begun, type Ended, type GoodBackup, type StoreFigures, secondsOf } from './night.ts'
 
 /** `lastSuccess`: the newest backup from this host, so that a failed night does not hide it. */
 export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | undefined): string {
@@ -29,7 +29,7 @@ export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | unde
       stamp(lastSuccess?.finished),
     ],
     ['last_success_duration_seconds', 'How long it took.', lastSuccess && took(lastSuccess)],
-    ['newest_good_timestamp_seconds', 'When the newest good backup in the store ended; 0 if there is none.', newestAt],
+    ['newest_good_timestamp_seconds', 'When the newest good backup of all stores ended; 0 if there is none.', newestAt],
     ['newest_good_bytes', 'Its size in the store.', newest?.bytes],
     ['newest_good_objects', 'How many objects it has.', newest?.objects],
     [
@@ -39,18 +39,42 @@ export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | unde
       newest ? { level: newest.level } : undefined,
     ],
   ]
-  return prometheusText(
-    metrics.flatMap(([name, help, value, labels]) =>
+  const ofCluster = { cluster: cluster.name, cluster_id: cluster.id }
+  const ofStores = storeMetrics.map(([name, help, read]) => ({
+    name: `dcosctl_backup_store_${name}`,
+    help,
+    samples: (night.stores ?? []).flatMap(store => {
+      const value = read(store)
+      return value === undefined ? [] : { value: Number(value), labels: { ...ofCluster, store: store.name } }
+    }),
+  }))
+  return prometheusText([
+    ...metrics.flatMap(([name, help, value, labels]) =>
       value === undefined
         ? []
         : {
             name: `dcosctl_backup_${name}`,
             help,
-            samples: [{ value, labels: { cluster: cluster.name, cluster_id: cluster.id, ...labels } }],
+            samples: [{ value, labels: { ...ofCluster, ...labels } }],
           },
     ),
-  )
+    ...ofStores.filter(({ samples }) => samples.length > 0),
+  ])
 }
+
+const storeMetrics: readonly (readonly [
+  name: string,
+  help: string,
+  read: (store: StoreFigures) => number | boolean | undefined,
+])[] = [
+  [
+    'newest_good_timestamp_seconds',
+    'When the newest good backup in this store ended; 0 if there is none.',
+    ({ newestAt }) => (newestAt === null ? 0 : stamp(newestAt)),
+  ],
+  ['up', '1 if it answered at the end of the latest backup.', ({ isUp }) => isUp],
+  ['lost_backup', '1 if it has lost a backup that this host wrote.', ({ hasLost }) => hasLost],
+]
 
 const skipped = exitCodes.SKIPPED.exit
 const took = ({ started, finished }: GoodBackup): number => secondsOf({ started, ended: finished })

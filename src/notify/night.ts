@@ -22,12 +22,22 @@ interface Over {
   readonly exit: number
 }
 
+/** What is unknown is left out. */
+export interface StoreFigures {
+  readonly name: string
+  readonly isUp?: boolean
+  /** When its newest good backup ended; null if it has none. */
+  readonly newestAt?: string | null | undefined
+  readonly hasLost?: boolean
+}
+
 export interface Begun {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly host: string
   readonly started: string
   /** The previous backup: its metrics remain until this one has finished. */
   readonly previous?: Over
+  readonly stores?: readonly StoreFigures[]
 }
 
 export interface Ended extends Begun, Over {

@@ -11,6 +11,8 @@ import { startBeside } from '../apps/deploy/start-beside.ts'
 import { whenItFits } from '../apps/deploy/when-it-fits.ts'
 import { copyStopped, startAgain } from '../backup/objects/copy-stopped.ts'
 import { takeBackup } from '../backup/take-backup.ts'
+import { recordingWritten } from '../copies/lost.ts'
+import { recordingRemoval } from '../copies/remove.ts'
 import { freeDisk } from '../disk/free-disk.ts'
 import type { Performers } from '../engine/ports.ts'
 import { deleteServiceZnodes } from '../frameworks/delete-service-znodes.ts'
@@ -41,7 +43,7 @@ import { signBackup } from '../verify/sign-backup.ts'
 import type { World } from '../world/world.ts'
 
 export const performers: Performers<Action, World> = {
-  'take-backup': takeBackup,
+  'take-backup': recordingWritten(takeBackup),
   'take-second-backup': takeSecondBackup,
   'copy-backup': copyBackupOfRun,
   'copy-stopped': copyStopped,
@@ -72,7 +74,7 @@ export const performers: Performers<Action, World> = {
   'remove-backup': removeBackup,
   'remove-leftover': removeLeftover,
   'sign-backup': signBackup,
-  'remove-named-backup': removeNamedBackup,
+  'remove-named-backup': recordingRemoval(removeNamedBackup),
   'discard-uploads': discardUploads,
   'lay-zookeeper-image': layZookeeperImage,
   'lay-log-image': layLogImage,

@@ -1,4 +1,5 @@
 // Runs `dcosctl restore`, from a backup or from a saved plan.
+import { locateBackup } from '../backup/locate-backup.ts'
 import { because, DcosctlError, Failed } from '../base/errors.ts'
 import { withTimeLimit } from '../base/time-limit.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
@@ -26,9 +27,11 @@ export async function runRestore(
 ): ReturnType<typeof showOrRun> {
   const saved = source?.endsWith('.json') && (await readSavedPlan(source, 'restore', given))
   return withWorld(flags, async world => {
+    const found = saved || source === undefined ? undefined : await locateBackup(world, source, flags.store)
+    const [named, asked] = [found?.backup, { ...flags, store: found?.store ?? flags.store }]
     const hint = () =>
-      saved || command.jsonEnabled() ? undefined : tellEarlierStates(world, source, flags, command.tell)
-    const plan = await (saved ? planAgain(world, saved) : planRestore(world, source, flags)).catch(async error => {
+      saved || command.jsonEnabled() ? undefined : tellEarlierStates(world, named, asked, command.tell)
+    const plan = await (saved ? planAgain(world, saved) : planRestore(world, named, asked)).catch(async error => {
       if (error instanceof DcosctlError && error.code === 'REFUSED' && !isOutage(error)) await hint()
       throw error
     })

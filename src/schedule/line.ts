@@ -28,6 +28,7 @@ export const nightlyFlags = ({
   verbose: false,
   // A person decides these for one backup.
   way: false,
+  store: false,
   accept: false,
   reason: false,
 })

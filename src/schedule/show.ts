@@ -49,7 +49,7 @@ export async function reportOf(file: ClusterFile, installed: readonly Installed[
   const scheduled = installed.find(each => factsOf(each))
   const facts = scheduled && factsOf(scheduled)
   const environment = facts ? stateOf(facts) : process.env
-  const [seen, newest, ofFiles, since] = await Promise.all([
+  const [seen, { newest, states }, ofFiles, since] = await Promise.all([
     seeLast(lastBackupPath(environment, name), id, now),
     newestGood(file, { ...process.env, ...environment }),
     Promise.all(installed.map(each => scheduleProblems(each, now))),
@@ -61,6 +61,10 @@ export async function reportOf(file: ClusterFile, installed: readonly Installed[
     ...(installed.length === 0 ? [nothingScheduled(name)] : ofFiles.flat()),
     begun && lastProblem(begun.record, begun.stands),
     facts && since && newestProblem(newest, { facts, since }, until, now),
+    // If no store answers, that is said above.
+    ...states.flatMap(({ problem }) =>
+      problem && !('unknown' in newest) ? { what: problem.says.replace(/\.$/, ''), next: problem.next[0] ?? '' } : [],
+    ),
   ].filter(problem => problem !== undefined)
   return {
     cluster: name,
@@ -110,7 +114,7 @@ const nothingScheduled = (cluster: string): ScheduleProblem => ({
 })
 
 /** Files that are missing or edited, a daemon that is not running, or a backup that does not start. */
-export async function problemsOf(installed: Installed): Promise<readonly ScheduleProblem[]> {
+async function problemsOf(installed: Installed): Promise<readonly ScheduleProblem[]> {
   const facts = factsOf(installed)
   const again = `install it again:  sudo dcosctl backup schedule --cron ${quoteIfNeeded(facts?.cron ?? '0 2 * * *')}`
   const problems: ScheduleProblem[] = installed.files.flatMap(({ path, seen }) => {
@@ -134,7 +138,7 @@ export async function problemsOf(installed: Installed): Promise<readonly Schedul
 }
 
 /** If nothing explains it, a start that is missing is a problem by itself. */
-async function scheduleProblems(installed: Installed, now: Date): Promise<readonly ScheduleProblem[]> {
+export async function scheduleProblems(installed: Installed, now: Date): Promise<readonly ScheduleProblem[]> {
   const [problems, facts] = [await problemsOf(installed), factsOf(installed)]
   // With TZ, this process does not know the time zone of the host, which the schedule follows.
   if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems

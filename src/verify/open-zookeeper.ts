@@ -1,6 +1,6 @@
 // Replays the ZooKeeper files of a backup and checks the manifest's claims.
 
-import { sayNote } from '../backup/objects/zookeeper-files.ts'
+import { sayNote } from '../backup/objects/zookeeper-digest.ts'
 import { Failed } from '../base/errors.ts'
 import { checkSnapshot, plainSnapshot } from '../formats/zookeeper/check-snapshot.ts'
 import { dataFiles } from '../formats/zookeeper/choose-files.ts'

@@ -1,10 +1,12 @@
 // Makes the world of a cluster file: nodes and store. Commands use `lock/with-world.ts`.
 
+import { dirname } from 'node:path'
 import { DcosctlError, refused } from '../base/errors.ts'
 import type { ClusterFile } from '../config/schema.ts'
 import { readSecret } from '../config/secret-source.ts'
 import { seconds } from '../config/time-limits.ts'
 import { describeHangingDetectIp, identityProblems, type NodeStatus, nodeScript, readNode } from '../dcos/node.ts'
+import { runsFolder } from '../engine/runs.ts'
 import { requireMember } from '../ensemble/identity.ts'
 import type { ServerSetup } from '../ensemble/installation.ts'
 import { waitingFor } from '../output/waiting.ts'
@@ -52,6 +54,7 @@ export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): Wo
     },
     addAgents: agents => learn(agents.map(({ name, address }) => ({ name, address, role: 'agent' }))),
     store: () => openStore(file),
+    stateFolder: dirname(runsFolder(environment, file.cluster.name)),
     signing: signingFor(file, environment),
     async close() {
       await this.hosts.close()

@@ -1,22 +1,48 @@
 // The stores of a cluster: the main one, and those under `copies`.
-import { DcosctlError, wrongUsage } from '../base/errors.ts'
+
+import { DcosctlError, Failed, wrongUsage } from '../base/errors.ts'
+import { trackCall } from '../base/pending-calls.ts'
+import { withTimeLimit } from '../base/time-limit.ts'
 import type { Report } from '../cli/base-command.ts'
 import { errorJson } from '../cli/failure.ts'
 import { toOperatorError } from '../cli/operator-error.ts'
-import { mainStore } from '../config/schema.ts'
+import { type ClusterFile, mainStore } from '../config/schema.ts'
 import { openStore } from './open-store.ts'
-import type { World } from './world.ts'
+import type { WithStore, World } from './world.ts'
 
 export const copyNames = ({ file }: Pick<World, 'file'>): readonly string[] => Object.keys(file.copies ?? {})
-export const storeNames = (world: World): readonly string[] => [mainStore, ...copyNames(world)]
+export const storeNames = (world: Pick<World, 'file'>): readonly string[] => [mainStore, ...copyNames(world)]
+export const storeNameOf = ({ copy }: Pick<World, 'copy'>): string => copy?.name ?? mainStore
 
-/** The same cluster, with its backups in that store. @throws DcosctlError USAGE */
-export function inStore(world: World, name: string = mainStore): World {
-  if (name === mainStore) return world
-  if (copyNames(world).includes(name))
-    return { ...world, store: () => openStore({ store: world.file.copies?.[name] }, `copies.${name}`) }
+/** What the cluster file says of the store of `world`. */
+export const storeSettings = ({ file, copy }: Pick<World, 'file' | 'copy'>): ClusterFile['store'] =>
+  copy ? file.copies?.[copy.name] : file.store
+
+/** The same cluster, with its backups in that store; without a name, in the same one. @throws DcosctlError USAGE */
+export function inStore<W extends WithStore>(world: W, name: string = storeNameOf(world)): W {
+  if (name === storeNameOf(world)) return world
+  const openMain = world.copy?.openMain ?? world.store
+  if (name === mainStore) return { ...world, copy: undefined, store: openMain }
+  requireStoreName(world, name)
+  const store = () => openStore({ store: world.file.copies?.[name] }, `copies.${name}`)
+  return { ...world, copy: { name, openMain }, store }
+}
+
+/** @throws DcosctlError USAGE */
+export function requireStoreName(world: Pick<World, 'file'>, name: string): void {
+  if (storeNames(world).includes(name)) return
   throw wrongUsage(`The cluster file has no store called ${name}.`, `use one of: ${storeNames(world).join(', ')}`)
 }
+
+const storeTimeoutMs = 30_000
+
+/** For a look at several stores: one that is silent must not hold up the answer about the others. */
+export const withStoreTimeLimit = <T>(look: Promise<T>): Promise<T> =>
+  withTimeLimit(
+    storeTimeoutMs,
+    trackCall('network', () => look),
+    () => new Failed(`no answer within ${storeTimeoutMs / 1000} s`),
+  )
 
 type Failure = ReturnType<typeof errorJson>
 type WithCopies<Json> = Json & { readonly copies?: readonly ({ readonly name: string } & (Json | Failure))[] }
@@ -29,6 +55,7 @@ export async function inEveryStore<Json extends object>(
   world: World,
   only: string | undefined,
   work: (world: World) => Promise<Report<Json>>,
+  { isChanging = false }: { readonly isChanging?: boolean } = {},
 ): Promise<Report<WithCopies<Json>>> {
   if (copyNames(world).length === 0) return work(inStore(world, only))
   const first = await attempt(inStore(world, only), only ?? mainStore, work)
@@ -37,7 +64,7 @@ export async function inEveryStore<Json extends object>(
     if (all.some(({ ending }) => ending?.code === 'USAGE' || ending?.code === 'INTERRUPTED')) break
     all.push(await attempt(inStore(world, name), name, work))
   }
-  const ending = commonEnding(all)
+  const ending = commonEnding(all, isChanging)
   if (!first.report) throw ending
   const copies = all.slice(1).map(({ name, json }) => ({ name, ...json }))
   const text = all
@@ -68,12 +95,14 @@ async function attempt<Json>(
   }
 }
 
-function commonEnding(all: readonly Attempt<unknown>[]): DcosctlError | undefined {
+function commonEnding(all: readonly Attempt<unknown>[], isChanging: boolean): DcosctlError | undefined {
   const failed = all.flatMap(({ name, ending }) => (ending ? { name, ending } : []))
   const first = failed[0]?.ending
   if (!first || first.code === 'USAGE') return first
   const about = (name: string, text: string) => `Store ${name}: ${text}`.split('\n')
-  return new DcosctlError(first.code, {
+  // REFUSED promises that nothing was changed, in any store.
+  const hasBegun = isChanging && all.some(({ ending }) => ending?.code !== 'REFUSED')
+  return new DcosctlError(first.code === 'REFUSED' && hasBegun ? 'FAILED' : first.code, {
     what: failed.flatMap(({ name, ending }) => about(name, ending.message)),
     state: all.flatMap(({ name, ending }) => about(name, ending ? (ending.state ?? 'Failed.') : 'Succeeded.')),
     next: [...new Set(failed.flatMap(({ name, ending }) => ending.next.map(line => adviceFor(name, line))))],
@@ -85,7 +114,10 @@ function commonEnding(all: readonly Attempt<unknown>[]): DcosctlError | undefine
 export const adviceFor = (store: string | undefined, text: string): string =>
   store === undefined || store === mainStore
     ? text
-    : text.replaceAll(/dcosctl (?:backup (?:list|show|verify|prune|remove|sign)|restore)\b/g, `$& --store ${store}`)
+    : text.replaceAll(
+        /dcosctl (?:backup (?:list|show|verify|prune|remove|sign|diff)|restore)\b/g,
+        `$& --store ${store}`,
+      )
 
 /** For a backup that can't be had from one store: says where else to look. */
 export function withOtherStores(world: World, used: string | undefined, error: unknown): unknown {

@@ -40,6 +40,10 @@ export interface World {
   addAgents(agents: readonly { readonly name: NodeName; readonly address: string }[]): void
   /** @throws DcosctlError USAGE if the cluster file has no store */
   store(): Promise<Store>
+  /** Set if `store` is one under `copies`. */
+  readonly copy?: { readonly name: string; openMain(): Promise<Store> } | undefined
+  /** Where this account keeps what it knows about the cluster. */
+  readonly stateFolder?: string
   readonly signing: Signing
   /** What each node told root about itself at the last login, and when (`performance.now()`). */
   readonly atLogin?: ReadonlyMap<NodeName, AtLogin>
@@ -51,6 +55,9 @@ export interface World {
   readonly plannedNames?: Map<string, NodeName>
   close(): Promise<void>
 }
+
+/** All that is needed to read backups. */
+export type WithStore = Pick<World, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>
 
 /** How to connect to a node, according to the cluster file. */
 export function dialOf(file: ClusterFile, { name, address }: Pick<Node, 'name' | 'address'>): NodeToReach {

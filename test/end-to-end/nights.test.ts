@@ -188,6 +188,19 @@ describe(name, unless(why), () => {
     expect(await said()).toBe('')
     expect(await schedule('show')).toMatch(/^By +systemd: .*\n(.*\n)*Last +started .*: succeeded\n/)
 
+    // Node.js has moved: the operator's shell finds one, the timer does not.
+    const ownNode = '/opt/lab/repo/node_modules/node/bin'
+    const look = async (line: string) => {
+      const typed = `PATH=/opt/lab/bin:$PATH /opt/lab/repo/bin/dcosctl ${line} --config /etc/dcosctl/lab.yaml 2>&1`
+      return (await lab.node('a1').exec(typed, { timeout: 120 })).stdout.replaceAll(/\s+/g, ' ')
+    }
+    await onNode(lab, 'a1', `mount -t tmpfs none ${ownNode}`)
+    await lab.node('a1').exec(`systemctl start ${unit}.service`)
+    for (const line of ['status', 'check', 'backup schedule show'])
+      expect(await look(line), line).toContain("can't start: dcosctl needs Node.js 22.18 or newer; none was found")
+    await onNode(lab, 'a1', `umount ${ownNode}`)
+    expect(await look('backup schedule show')).toContain('failed (exit 2): dcosctl needs Node.js')
+
     await onNode(lab, 'a1', 'mv /srv/backups /srv/away')
     expect((await lab.node('a1').exec(`systemctl start ${unit}.service`, { timeout: 60 })).exit).not.toBe(0)
     expect(await said()).toContain('Error: The backup failed:')

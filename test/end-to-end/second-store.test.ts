@@ -1,9 +1,11 @@
 // @module-tag soak
 // A directory, and a bucket with a key of its own: each test goes on where the one before it left them.
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { takeAway, unmount } from '../copies/nights.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { unless } from '../needs.ts'
 import { appsNow, deleteApp } from './lab-apps.ts'
@@ -82,6 +84,35 @@ describe('a second store', unless(labUnavailable()), () => {
     expect(plan.match(/0 of 2 will be deleted|newest that has iam-database/g)).toHaveLength(4)
   })
 
+  test('with the main store down, the backup goes to the other, and the next one fills the gap', async () => {
+    await lab.fault('iam-dump-fails', 'm1', 'off')
+    const putBack = takeAway(main())
+    const { exit, stdout } = await type('backup --json')
+    const { run, store } = JSON.parse(stdout)
+    expect({ exit, store }).toEqual({ exit: 3, store: 'offsite' })
+    expect(await type('backup prune')).toMatchObject({ exit: 4 })
+    putBack()
+    expect(await succeeds('status')).toContain('Store main lacks a good copy')
+    expect((await type('inspect zookeeper latest')).stderr).toContain(`Using ${run} from store offsite`)
+
+    expect(await succeeds('backup copy')).toBe(`Copied ${run} to main.\n`)
+  })
+
+  test('a share that is not mounted is reported, also after a backup', async () => {
+    const mount = unmount(main())
+    const expectAlarm = async () => {
+      for (const line of ['status', 'check']) expect(await succeeds(line), line).toMatch(/Is\s+it\s+mounted\?/)
+    }
+
+    await expectAlarm()
+    expect(await type('backup')).toMatchObject({ exit: 3, stderr: expect.stringMatching(/Is\s+it\s+mounted\?/) })
+    await expectAlarm()
+
+    mount()
+    expect(await type('backup')).toEqual({ exit: 0, stdout: '', stderr: '' })
+    expect(await succeeds('check')).not.toContain('this host wrote')
+  })
+
   test('with the main store gone, a saved plan restores an app from the other', async () => {
     await deleteApp(lab, '/shop/queue')
     rmSync(main(), { recursive: true })
@@ -91,7 +122,7 @@ describe('a second store', unless(labUnavailable()), () => {
       exit: 10,
       stderr: expect.stringContaining('offsite: Succeeded'),
     })
-    await succeeds(`restore latest --only marathon --store offsite --plan --out ${root}/plan.json`)
+    await succeeds(`restore latest --only marathon --plan --out ${root}/plan.json`)
     await succeeds(`restore ${root}/plan.json --confirm lab`)
 
     expect((await appsNow(lab)).has('/shop/queue')).toBe(true)

@@ -243,6 +243,20 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'a4 runs DC/OS 2.0.6, and the masters 2.1.1',
     'dcosctl upgrade',
   ],
+  'backup-lost': [
+    { stores: { value: [{ name: 'main', problem: { kind: 'lost', says: 'Is it mounted?', next: ['mount it'] } }] } },
+    'Is it mounted?',
+    'mount it',
+  ],
+  'copy-missing': [
+    {
+      stores: {
+        value: [{ name: 'offsite', problem: { kind: 'unreachable', says: 'No bucket', next: ['create it'] } }],
+      },
+    },
+    'No bucket',
+    'create it',
+  ],
   'schedule-broken': [
     { nightly: { value: { cron: '', problems: ['no cron runs'] } } },
     'no cron runs',

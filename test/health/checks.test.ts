@@ -86,6 +86,11 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
     }),
   },
   'backup-shrunk': { backup: manifestOf({}, 4), backupBefore: manifestOf({ backup: '2026-11-19T020000Z-11aa' }) },
+  'backup-present': { stores: [{ name: 'main', problem: { kind: 'lost', says: 'gone', next: ['mount it'] } }] },
+  'backup-copied': {
+    stores: [...healthy.stores, { name: 'offsite', problem: { kind: 'behind', says: 'old', next: ['copy'] } }],
+  },
+  'backup-schedule': { nightly: { cron: '0 2 * * *', problems: ["it can't start"] } },
   'backup-safe': { backupPlace: { saw: 's3://backups keeps no versions', remedy: 'switch on versioning' } },
   'backup-encrypted': { backup: manifestOf({ encryption: 'none' }) },
   'mesos-teardown': { flags: { authenticate_http_readwrite: 'false' }, answeringAnybody: ['m1'] },

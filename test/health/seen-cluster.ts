@@ -27,7 +27,16 @@ export interface Seen extends Omit<Answers, 'masterHosts'> {
   readonly backup: Manifest | undefined
   readonly backupBefore?: Manifest
 }
-type Plain = 'apps' | 'deployments' | 'queued' | 'rolesInUse' | 'answeringAnybody' | 'backupPlace' | 'damagedBackups'
+type Plain =
+  | 'apps'
+  | 'deployments'
+  | 'queued'
+  | 'rolesInUse'
+  | 'answeringAnybody'
+  | 'backupPlace'
+  | 'damagedBackups'
+  | 'stores'
+  | 'nightly'
 type Answers = { readonly [K in Plain]: Awaited<ReturnType<Observed[K]>> } & Pick<Observed, 'masters' | 'past'>
 
 const now = Date.parse('2026-11-20T03:00:00Z')
@@ -165,6 +174,8 @@ export const healthy: Seen = {
   backup: manifestOf(),
   damagedBackups: [],
   backupPlace: { saw: 's3://backups keeps versions of what is deleted' },
+  stores: [{ name: 'main', newest: null, problem: null }],
+  nightly: { cron: '0 2 * * *', problems: [] },
   answeringAnybody: [],
   past: [],
 }
@@ -198,6 +209,9 @@ export function observed(seen: Seen): Observed {
     queued: async () => seen.queued,
     newestBackups: async () => [backup ?? [], seen.backupBefore ?? []].flat().map(one => assessed(one)),
     damagedBackups: async () => seen.damagedBackups,
+    stores: async () => seen.stores,
+    nightly: async () => seen.nightly,
+    deletedBackupsHint: async () => undefined,
     backupPlace: async () => seen.backupPlace,
     answeringAnybody: async () => seen.answeringAnybody,
     now,

@@ -9,7 +9,7 @@ import { openStore } from '../../src/world/open-store.ts'
 import { inStore } from '../../src/world/stores.ts'
 import { fakeWorld } from '../fake-world.ts'
 
-async function mockServer(answer: (url: URL) => string, { status = 200, more = {} } = {}) {
+async function mockServer(answer: (url: URL) => string, { status = 200, more = {}, hasCopy = false } = {}) {
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'test')
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'test')
   vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true')
@@ -23,7 +23,7 @@ async function mockServer(answer: (url: URL) => string, { status = 200, more = {
   })
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const place = { s3: { bucket: 'backups', endpoint, pathStyle: true, ...more } }
-  const { world } = fakeWorld({ file: { store: place, copies: { offsite: place } } })
+  const { world } = fakeWorld({ file: { store: place, ...(hasCopy && { copies: { offsite: place } }) } })
   const store = await openStore(world.file)
   return { store, world: { ...world, store: async () => store } }
 }
@@ -83,7 +83,7 @@ test.for([
   [404, 'NoSuchBucket', 'copies.offsite.s3.bucket'],
   [400, 'AuthorizationHeaderMalformed', 'copies.offsite.s3.region'],
 ] as const)('advice about %i %s of a second store names %s', async ([status, code, key]) => {
-  const { world } = await mockServer(() => `<Error><Code>${code}</Code></Error>`, { status })
+  const { world } = await mockServer(() => `<Error><Code>${code}</Code></Error>`, { status, hasCopy: true })
   const store = await inStore(world, 'offsite').store()
 
   await expect(gathered(store.list('lab/'))).rejects.toMatchObject({ remedy: expect.stringContaining(key) })

@@ -20,7 +20,6 @@ import { stoppedCopy } from './stopped-copy.ts'
 import { decodeAndCheckDigest, sayNote, WrongTreeError } from './zookeeper-digest.ts'
 import { type ChosenSource, chooseSource, rejectSource } from './zookeeper-source.ts'
 
-export { sayNote }
 
 /** From a running server. */
 export const zookeeperFiles: OpenSource = async (world, object, signal) => {

@@ -7,7 +7,7 @@ import { hostCauses } from './hosts.ts'
 import { agentsBehind, stepRunning } from './leftovers.ts'
 import { serviceCauses } from './services.ts'
 import { followingFrom, symptomsOf } from './symptoms.ts'
-import { backupCauses, halfUpgraded } from './upkeep.ts'
+import { backupCauses, backupLost, halfUpgraded } from './upkeep.ts'
 
 const isPending = (answer: Answer<unknown>): boolean => 'trouble' in answer && answer.isPending === true
 
@@ -67,9 +67,11 @@ export function diagnose(evidence: ClusterEvidence): readonly Cause[] {
   const causes = withoutRun.flatMap(ask)
   // A backup taken now would become the newest one, and hold the damage.
   const mayBackUp = isWhole && !causes.some(({ id }) => [halfUpgraded, ...lossCauses].some(row => row.id === id))
-  return mayBackUp ? [...causes, ...backupCauses.flatMap(ask)] : causes
+  return mayBackUp ? [...causes, ...backupCauses.flatMap(ask)] : [...causes, ...ask(backupLost)]
 }
 
 /** Names of nodes keep their case. */
-const asSentence = (text: string): string =>
-  text.replace(/^(the|no|none|nothing)\b/, word => word.charAt(0).toUpperCase() + word.slice(1)).replace(/\.?$/, '.')
+export const asSentence = (text: string): string =>
+  text
+    .replace(/^(the|no|none|nothing)\b/, word => word.charAt(0).toUpperCase() + word.slice(1))
+    .replace(/(?<![.?])$/, '.')

@@ -1,8 +1,11 @@
 // What does no harm yet: an upgrade that was given up, and backups that nobody can rely on.
+
 import { previousRuns } from '../../formats/cron-expression.ts'
 import { howToNameStore } from '../../world/open-store.ts'
+import type { Nightly } from '../backup-status.ts'
 import { knownNow } from '../cluster-status.ts'
-import { type CauseRow, type ClusterEvidence, sayMoment } from './cause.ts'
+import { storeProblems } from '../store-status.ts'
+import { type CauseRow, type ClusterEvidence, type Found, sayMoment } from './cause.ts'
 
 export const halfUpgraded: CauseRow = {
   id: 'half-upgraded',
@@ -30,9 +33,18 @@ const storeUnusable: CauseRow = {
   },
 }
 
+const ofStores = (id: string, kinds: readonly string[]): CauseRow => ({
+  id,
+  find: ({ stores }) => storeProblems(stores).filter(({ kind }) => kinds.includes(kind)),
+})
+
+export const backupLost = ofStores('backup-lost', ['lost'])
+const copyMissing = ofStores('copy-missing', ['unreachable', 'behind'])
+
 const backupFailed: CauseRow = {
   id: 'backup-failed',
-  find({ lastTry, backup }) {
+  find({ lastTry, backup, stores }) {
+    if (lastTry?.code === 'CHECK_FAILED' && storeProblems(stores).length > 0) return []
     if (!lastTry || !('value' in backup) || ['DONE', 'SKIPPED', 'INTERRUPTED', 'LOCKED'].includes(lastTry.code))
       return []
     if (Date.parse(backup.value.newest?.finished ?? '') > Date.parse(lastTry.at)) return []
@@ -53,15 +65,17 @@ function secondLastDue({ here, nightly, now }: ClusterEvidence): number {
 const backupMissing: CauseRow = {
   id: 'backup-missing',
   find(evidence) {
-    const { backup, nightly, here } = evidence
-    const newest = knownNow(backup)?.newest
-    if (newest === undefined) return []
+    const { backup, stores, nightly, here } = evidence
+    const { newest, deletedHint } = knownNow(backup) ?? {}
+    // Another backup is not what a main store needs that has lost its own, or lacks those of another store.
+    if (newest === undefined || (stores && knownNow(stores)?.[0]?.problem)) return []
     if (newest && Date.parse(newest.finished) >= secondLastDue(evidence)) {
       const says = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says, next: ['take a new backup:  dcosctl backup'] }] : []
     }
     const there = newest && newest.host !== here.host ? `on ${newest.host}, ` : ''
     const next = [
+      ...(deletedHint ? [deletedHint.next] : []),
       'take a backup:  dcosctl backup',
       there === '' && knownNow(nightly) === null
         ? `then take one every night:  sudo dcosctl backup schedule --cron '${here.cron ?? '0 2 * * *'}'`
@@ -80,17 +94,21 @@ const backupUnusable: CauseRow = {
     })),
 }
 
-const scheduleBroken: CauseRow = {
+export const describeSchedule = (nightly: Nightly | undefined): readonly Found[] =>
+  (nightly?.problems ?? []).slice(0, 1).map(problem => ({
+    says: `Backups are scheduled on this host, but ${problem}`,
+    next: ['see what is wrong with the schedule:  dcosctl backup schedule show'],
+  }))
+
+export const scheduleBroken: CauseRow = {
   id: 'schedule-broken',
-  find: ({ nightly }) =>
-    (knownNow(nightly)?.problems ?? []).slice(0, 1).map(problem => ({
-      says: `Backups are scheduled on this host, but ${problem}`,
-      next: ['see what is wrong with the schedule:  dcosctl backup schedule show'],
-    })),
+  find: ({ nightly }) => describeSchedule(knownNow(nightly)),
 }
 
 export const backupCauses: readonly CauseRow[] = [
   storeUnusable,
+  backupLost,
+  copyMissing,
   backupFailed,
   backupMissing,
   backupUnusable,

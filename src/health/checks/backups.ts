@@ -34,7 +34,12 @@ export const backupChecks: readonly HealthCheck[] = [
     why: 'If you lose the cluster, you lose everything that changed since the newest good backup.',
     source: `${documentation} (our own limit)`,
     limit: { usual: 24, unit: 'hours' },
-    ask: ({ gate }, limit) => gate({ ask: 'backup-fresh', atMost: limit * 3600 }),
+    async ask({ gate, deletedBackupsHint, newestBackups }, limit) {
+      const verdict = await gate({ ask: 'backup-fresh', atMost: limit * 3600 })
+      const hint = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
+      if (!hint) return verdict
+      return { ...verdict, saw: `${verdict.saw}. ${hint.says}`, remedy: `${hint.next}; else ${verdict.remedy}` }
+    },
   },
   {
     id: 'backup-intact',

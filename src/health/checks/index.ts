@@ -12,6 +12,7 @@ import { frameworksConnected, mastersStay, mesosQuorum, numberOfMasters, overlay
 import { mesosAgents } from './mesos-agents.ts'
 import { sameDataCheck, sameTreesCheck } from './same-data.ts'
 import { securityChecks } from './security.ts'
+import { storeChecks } from './stores.ts'
 import { trends } from './trends.ts'
 import { upkeep } from './upkeep.ts'
 import { znodeSize, zookeeperInSync, zookeeperLoad } from './zookeeper-load.ts'
@@ -36,6 +37,7 @@ export const healthChecks: readonly HealthCheck[] = [
   ...mesosAgents,
   ...marathonChecks,
   ...backupChecks,
+  ...storeChecks,
   ...securityChecks,
   ...trends,
 ]
@@ -43,4 +45,4 @@ export const healthChecks: readonly HealthCheck[] = [
 const ofAnyBackup = backupChecks.filter(({ id }) => !['backup-complete', 'replicated-logs-whole'].includes(id))
 
 export const checksFor = (kind: ClusterFile['kind']): readonly HealthCheck[] =>
-  kind === 'zookeeper' ? [...ensembleChecks, sameDataCheck, sameTreesCheck, znodeSize, ...ofAnyBackup] : healthChecks
+  kind === 'zookeeper' ? [...ensembleChecks, sameDataCheck, sameTreesCheck, znodeSize, ...ofAnyBackup, ...storeChecks] : healthChecks

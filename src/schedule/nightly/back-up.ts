@@ -8,21 +8,22 @@ import { because, DcosctlError, remedyOf } from '../../base/errors.ts'
 import type { Report } from '../../cli/base-command.ts'
 import { requireRecipients } from '../../config/age-recipient.ts'
 import { clusterFilePlaces, loadClusterFile } from '../../config/load.ts'
-import type { ClusterFile } from '../../config/schema.ts'
+import { type ClusterFile, mainStore } from '../../config/schema.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { planJson } from '../../plan/plan-json.ts'
 import { planText } from '../../plan/text.ts'
 import { abandonCrashedBackups } from '../../runs/abandon-crashed-backups.ts'
-import type { RunFlags, RunResult } from '../../runs/drive.ts'
+import type { RunFlags } from '../../runs/drive.ts'
 import { type RunEnding, reportRun } from '../../runs/report.ts'
 import { retryIfLockWasLost } from '../../runs/retry-lost-lock.ts'
 import { startRun } from '../../runs/start.ts'
 import { refuseWhileBusyIn, whenNotBusy } from '../../runs/when-not-busy.ts'
 import { catalogOf } from '../../survey/newest-backup.ts'
 import type { ConfigFlag } from '../../world/open-store.ts'
-import { copyNames, inStore, storeNames } from '../../world/stores.ts'
+import { copyNames, inStore, requireStoreName, storeNames } from '../../world/stores.ts'
 import type { World } from '../../world/world.ts'
+import { type BackupResult, inFirstWorkingStore } from './fail-over.ts'
 import { isQuietRun, type NightFlags, startsAfter, whenBusy } from './options.ts'
 import { refuseWhatNeedsAPerson } from './unattended.ts'
 import { type Watching, withNotifications } from './watch.ts'
@@ -30,6 +31,7 @@ import { type Watching, withNotifications } from './watch.ts'
 interface BackupFlags extends WayFlags, NightFlags, RunFlags, ConfigFlag {
   readonly unattended: boolean
   readonly plan: boolean
+  readonly store?: string | undefined
 }
 
 /** Answers `dcosctl backup`. @param keepNumbers runs after an unattended one */
@@ -37,11 +39,12 @@ export async function backUpAsAsked(
   flags: BackupFlags,
   complain: (line: string) => void,
   keepNumbers: (world: World) => Promise<void>,
-): Promise<Report<RunEnding | ReturnType<typeof planJson>>> {
+): Promise<Report<(RunEnding & { readonly store: string }) | ReturnType<typeof planJson>>> {
   const environment = process.env
   const { file, path, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, environment, process.cwd()))
   // Every other command says them: they are no reason for a mail at night.
   if (!flags.unattended) warnings.forEach(complain)
+  if (flags.store !== undefined) requireStoreName({ file }, flags.store)
   if (flags.plan) {
     const plan = await planOnly(file, flags, environment)
     return { text: planText(plan), json: planJson(plan), ending: undefined }
@@ -55,8 +58,9 @@ export async function backUpAsAsked(
       complain(`The numbers for dcosctl check --since could not be saved: ${because(error)}.`),
     )
   const { text, json } = reportRun(result)
-  const copied = copyNames({ file }).map(name => `Copied to ${name}.`)
-  return { text: quiet ? '' : [text, ...copied].join('\n'), json, ending }
+  const { used = mainStore, others = [] } = result.stores ?? {}
+  const copied = others.map(name => `Copied to ${name}.`)
+  return { text: quiet ? '' : [text, ...copied].join('\n'), json: { ...json, store: used }, ending }
 }
 
 /** Also tries what an unattended backup needs: its keys and the stores. */
@@ -67,7 +71,8 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
   requireRecipients(file)
   if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
   return withWorldOf(file, async world => {
-    const plan = await planBackup(world, flags)
+    const plan = await planBackup(inStore(world, flags.store), flags)
+    if (flags.store !== undefined) return plan
     if (flags.unattended) for (const name of storeNames(world)) await (await catalogOf(inStore(world, name))).all()
     return { ...plan, notes: [...plan.notes, ...copyNames(world).map(name => `Afterwards it is copied to ${name}.`)] }
   })
@@ -77,7 +82,7 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
 async function backUpAndNotify(
   watching: Watching,
   flags: BackupFlags,
-): Promise<{ readonly left: RunResult; readonly ending: DcosctlError | undefined }> {
+): Promise<{ readonly left: BackupResult; readonly ending: DcosctlError | undefined }> {
   const { file, environment, complain } = watching
   const busy = whenBusy(flags)
   await pause(startsAfter(flags, file.cluster.id) * 1000)
@@ -85,13 +90,17 @@ async function backUpAndNotify(
     requireRecipients(file)
     if (flags.unattended) await refuseWhatNeedsAPerson(file, environment)
     return withWorldOf(file, async world => {
-      if (!flags.unattended) await requireCredentials(world)
+      const hasOneStore = flags.store !== undefined || copyNames(world).length === 0
+      if (!flags.unattended && hasOneStore) await requireCredentials(inStore(world, flags.store))
       await abandonCrashedBackups(world)
-      const take = async () => {
+      const takeIn = async (one: World) => {
+        const plan = await planBackup(one, flags)
+        await prepareSignature(one, complain, { isQuiet: flags.unattended })
+        return startRun(one, plan, flags)
+      }
+      const take = () => {
         begin()
-        const plan = await planBackup(world, flags)
-        await prepareSignature(world, complain, { isQuiet: flags.unattended })
-        return startRun(world, plan, flags)
+        return inFirstWorkingStore(world, flags.store, takeIn)
       }
       return retryIfLockWasLost(() => whenNotBusy(busy, refuseWhileBusyIn(world), take))
     })

@@ -1,13 +1,11 @@
 // Finds the newest good backup after a failed night.
 
-import { Failed } from '../../base/errors.ts'
-import { withTimeLimit } from '../../base/time-limit.ts'
 import { ageOf } from '../../config/duration.ts'
 import type { ClusterFile } from '../../config/schema.ts'
+import { lookAtStores, type StoreState } from '../../copies/store-states.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import type { GoodBackup } from '../../notify/night.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { newestBackup } from '../../survey/newest-backup.ts'
 
 type PassedOver = readonly { readonly backup: string; readonly why: string }[]
 
@@ -16,29 +14,16 @@ export type Newest =
   /** Why the store could not be read. */
   | { readonly unknown: string }
 
-/** Milliseconds. The notification about a failed night must not wait for long. */
-const storeWithin = 30_000
-
-/** @param environment of the account that takes the backups, whose key is trusted */
-export async function newestGood(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<Newest> {
-  try {
-    const late = () => new Failed(`no answer within ${storeWithin / 1000} s`)
-    return await withTimeLimit(storeWithin, look(file, environment), late)
-  } catch (error) {
-    return { unknown: error instanceof Error ? error.message : String(error) }
-  }
+/** Of all stores. @param environment of the account that takes the backups, whose key is trusted */
+export async function newestGood(
+  file: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): Promise<{ readonly newest: Newest; readonly states: readonly StoreState[] }> {
+  const { best, states } = await withWorldOf(file, lookAtStores, environment)
+  if ('unknown' in best) return { newest: best, states }
+  const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
+  return { newest: { good: best.newest ? goodOf(best.newest) : null, where: best.where, passedOver }, states }
 }
-
-const look = (file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<Newest> =>
-  withWorldOf(
-    file,
-    async world => {
-      const { newest, passedOver } = await newestBackup(world)
-      const others = passedOver.map(({ backup, why }) => ({ backup, why }))
-      return { good: newest ? goodOf(newest) : null, where: (await world.store()).where, passedOver: others }
-    },
-    environment,
-  )
 
 export const goodOf = ({ backup, finished, manifest: { started, objects, levels } }: AssessedBackup): GoodBackup => ({
   backup,

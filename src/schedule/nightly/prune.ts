@@ -22,7 +22,7 @@ interface Planned extends Pick<PrunePlan, 'decisions'> {
 }
 
 export const pruneStores = (world: World, flags: PruneFlags) =>
-  inEveryStore(world, flags.store, one => pruneStore(one, flags))
+  inEveryStore(world, flags.store, one => pruneStore(one, flags), { isChanging: !flags.plan })
 
 async function pruneStore(world: World, flags: PruneFlags): Promise<Report<Planned | RunEnding>> {
   const now = new Date()

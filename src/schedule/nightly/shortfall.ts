@@ -1,12 +1,18 @@
 // Copies a new backup to the other stores, and says what it lacks and where it is missing.
 
 import { DcosctlError } from '../../base/errors.ts'
-import type { ClusterFile } from '../../config/schema.ts'
-import { copyNewBackup, sayFailedCopies } from '../../copies/copy.ts'
+import { type ClusterFile, mainStore } from '../../config/schema.ts'
+import { type CopyResult, catchUpMain, copyNewBackup, failedCopy, sayFailedCopies } from '../../copies/copy.ts'
+import { describeLosses, type StoreProblem } from '../../copies/lost.ts'
+import { updateWritten } from '../../copies/written.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import type { Assessment, Evidence } from '../../store/assessment.ts'
 import { sayGaps } from '../../store/gaps.ts'
+import type { Manifest } from '../../store/manifest.ts'
 import { lacksMajority } from '../../store/restorable.ts'
+import { inStore } from '../../world/stores.ts'
+import type { World } from '../../world/world.ts'
+import type { StoreChoice } from './fail-over.ts'
 
 /**
  * Undefined if every store has the backup, and it lacks nothing.
@@ -16,6 +22,7 @@ export async function copyAndReview(
   file: ClusterFile,
   environment: NodeJS.ProcessEnv,
   backup: (Assessment & Evidence) | undefined,
+  stores: StoreChoice,
 ): Promise<DcosctlError | undefined> {
   if (!backup) {
     const what =
@@ -30,14 +37,46 @@ export async function copyAndReview(
       : []),
     ...(problem && problem.kind !== 'untrusted' ? [`${manifest.backup} does not count: ${problem.why}.`] : []),
   ]
-  const copies = sayFailedCopies(await withWorldOf(file, world => copyNewBackup(world, manifest), environment))
-  const what = [...gaps, ...copies.what].map(line => `Backup ${line}`)
+  const { results, losses } = await withWorldOf(file, world => spread(world, manifest, stores), environment)
+  const copies = sayFailedCopies(results)
+  const what = [
+    ...gaps.map(line => `Backup ${line}`),
+    ...sayFailedStores(stores),
+    ...(stores.failed.length > 0 ? [`Backup ${manifest.backup} went to ${stores.used} instead.`] : []),
+    ...copies.what,
+    ...losses.map(({ says }) => says),
+  ]
+  const remedies = [...new Set([...stores.failed.flatMap(({ remedy }) => remedy ?? []), ...copies.next])]
   if (what.length === 0) return undefined
   return shortfall(file, what, [
     ...(gaps.length > 0 ? ['see what is wrong:  dcosctl check', 'then take another backup:  dcosctl backup'] : []),
-    ...(copies.what.length > 0 ? [...copies.next, 'then copy it:  dcosctl backup copy'] : []),
+    ...(copies.what.length + stores.failed.length > 0 ? [...remedies, 'then copy it:  dcosctl backup copy'] : []),
+    ...losses.flatMap(({ next }) => next),
   ])
 }
+
+export const sayFailedStores = ({ failed }: StoreChoice): readonly string[] =>
+  failed.map(({ name, why }) => `Store ${name} can't be used: ${why}.`)
+
+async function spread(
+  world: World,
+  manifest: Manifest,
+  { used, others }: StoreChoice,
+): Promise<{ readonly results: readonly CopyResult[]; readonly losses: readonly StoreProblem[] }> {
+  const { backup } = manifest
+  // Without the record, the main store still gets what is newer than its own backups.
+  if (used !== mainStore)
+    await updateWritten(world, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
+  const copied = await copyNewBackup(inStore(world, used), manifest, others)
+  const working = copied.flatMap(({ to, status }) => (status === 'copied' ? to : []))
+  const caughtUp =
+    used === mainStore
+      ? await catchUpMain(world, working, { newBackup: backup }).catch(error => [failedCopy(mainStore, error)])
+      : []
+  return { results: [...copied, ...caughtUp], losses: await describeLosses(world, [used, ...working]) }
+}
+
+const maxAwaited = 1000
 
 /** The manual of 0.3 and older joined backup and prune with &&. */
 const shortfall = ({ retention }: ClusterFile, what: readonly string[], next: readonly string[]): DcosctlError =>

@@ -5,7 +5,7 @@ import { sayFlaws } from '../../backup/restorable-text.ts'
 import { because, codeBefore, DcosctlError, exitCodes } from '../../base/errors.ts'
 import { errorText } from '../../cli/failure.ts'
 import { toOperatorError } from '../../cli/operator-error.ts'
-import type { ClusterFile } from '../../config/schema.ts'
+import { type ClusterFile, mainStore } from '../../config/schema.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import { usualRetries } from '../../notify/http-notification.ts'
 import type { Begun, Ended, GoodBackup } from '../../notify/night.ts'
@@ -15,10 +15,13 @@ import type { RunResult } from '../../runs/drive.ts'
 import { runError, stoppedAfterBackup } from '../../runs/outcome.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { catalogOf } from '../../survey/newest-backup.ts'
+import { copyNames, inStore, storeNames } from '../../world/stores.ts'
+import type { BackupResult } from './fail-over.ts'
 import { goodOf, type Newest, newestGood, sayNewest } from './newest-good.ts'
 import { processMark, refuseBesidePrevious } from './previous-backup.ts'
 import { type LastBackup, lastBackupPath, readLastBackup, writeLastBackup } from './record.ts'
-import { copyAndReview } from './shortfall.ts'
+import { copyAndReview, sayFailedStores } from './shortfall.ts'
+import { figuresOf, rememberedFigures } from './store-figures.ts'
 
 export interface Watching {
   readonly file: ClusterFile
@@ -33,7 +36,7 @@ export interface Watching {
 
 /** `ending` is undefined if there is a new backup that lacks nothing, in every store. */
 export type Watched =
-  | { readonly left: RunResult; readonly ending: DcosctlError | undefined }
+  | { readonly left: BackupResult; readonly ending: DcosctlError | undefined }
   | { readonly left: undefined; readonly ending: Error }
 
 /**
@@ -42,7 +45,7 @@ export type Watched =
  */
 export async function withNotifications(
   watching: Watching,
-  work: (begin: () => void) => Promise<RunResult>,
+  work: (begin: () => void) => Promise<BackupResult>,
 ): Promise<Watched> {
   const { file, environment, complain } = watching
   const started = new Date().toISOString()
@@ -53,7 +56,14 @@ export async function withNotifications(
   const hangs = watching.skipBeside ? await refuseBesidePrevious(before, new Date(started)) : undefined
   const lastSuccess = before?.lastSuccess ?? undefined
   const previous = before?.ended && { started: before.started, ended: before.ended.at, exit: before.ended.exit }
-  const begun: Begun = { cluster: file.cluster, host: hostname(), started, ...(previous ? { previous } : {}) }
+  const remembered = await rememberedFigures(file, environment)
+  const begun: Begun = {
+    cluster: file.cluster,
+    host: hostname(),
+    started,
+    stores: remembered,
+    ...(previous ? { previous } : {}),
+  }
   const post = { environment, patience: usualRetries }
   const send = async (night: Begun | Ended, success: GoodBackup | undefined) => {
     for (const { to, trouble } of await sendNotifications(file.notify, night, success, post))
@@ -77,14 +87,18 @@ export async function withNotifications(
   }
   const end = async (came: Watched): Promise<Watched> => {
     const { left, ending: thrown } = came
-    const own = left && !thrown ? await assessOwn(watching, left.run) : undefined
+    const stores = left?.stores ?? { used: mainStore, failed: [], others: copyNames({ file }) }
+    const own = left && !thrown ? await assessOwn(watching, left.run, stores.used) : undefined
     // Without a usable key it is unsigned, and the run has warned of that.
     const taken = own && (!own.problem || own.problem.kind === 'untrusted') ? goodOf(own) : undefined
     const flaws = own ? sayFlaws(own.manifest) : []
     for (const flaw of flaws) complain(flaw)
-    const shortfall = left && !thrown ? await copyAndReview(file, environment, own) : undefined
-    const newest: Newest = taken ? { good: taken, where: '', passedOver: [] } : await newestGood(file, environment)
-    const aged = (ending: DcosctlError) => withAge(ending, watching, sayNewest(newest, lastSuccess, new Date()))
+    const shortfall = left && !thrown ? await copyAndReview(file, environment, own, stores) : undefined
+    const isEverywhere = !shortfall && stores.others.length === copyNames({ file }).length
+    const seen = await seeStores(watching, taken, isEverywhere)
+    const { newest } = seen
+    const aged = (ending: DcosctlError) =>
+      withAge(ending, watching, ...sayFailedStores(stores), sayNewest(newest, lastSuccess, new Date()))
     const isThere = left !== undefined && 'good' in newest && newest.good?.backup === left.run
     const told: Watched = left
       ? {
@@ -94,7 +108,12 @@ export async function withNotifications(
             : shortfall && withAge(shortfall, watching),
         }
       : { left, ending: thrown instanceof DcosctlError && thrown.code !== 'SKIPPED' ? aged(thrown) : came.ending }
-    const night = endedAs(begun, told.ending, 'good' in newest ? newest.good : undefined, flaws)
+    const night = endedAs(
+      { ...begun, stores: figuresOf(seen.states, remembered) },
+      told.ending,
+      'good' in newest ? newest.good : undefined,
+      flaws,
+    )
     const success = (isThere ? newest.good : undefined) ?? lastSuccess
     const { ended: at, exit, code, what } = night
     await remember({ at, exit, code, was: codeBefore(code), what }, success)
@@ -125,6 +144,19 @@ export async function withNotifications(
   }
 }
 
+/** Asks the stores only if this night does not tell. */
+async function seeStores(
+  { file, environment }: Watching,
+  taken: GoodBackup | undefined,
+  isEverywhere: boolean,
+): ReturnType<typeof newestGood> {
+  if (!taken) return newestGood(file, environment)
+  const newest: Newest = { good: taken, where: '', passedOver: [] }
+  if (isEverywhere)
+    return { newest, states: storeNames({ file }).map(name => ({ name, newest: taken, problem: null })) }
+  return { newest, states: file.notify.textfile === undefined ? [] : (await newestGood(file, environment)).states }
+}
+
 /** After a second Ctrl-C the last bytes may still arrive: the store knows more than the journal. */
 const endingWithBackup = ({ run, outcome }: RunResult, ending: DcosctlError): DcosctlError =>
   outcome.run === 'failed' ? stoppedAfterBackup(run, outcome.stop) : ending
@@ -135,9 +167,13 @@ const lost = (complain: Watching['complain'], error: unknown): undefined => {
 }
 
 /** Undefined if the store does not answer: the run itself has said that the backup exists. */
-async function assessOwn({ file, environment }: Watching, run: string): Promise<AssessedBackup | undefined> {
+async function assessOwn(
+  { file, environment }: Watching,
+  run: string,
+  store: string,
+): Promise<AssessedBackup | undefined> {
   try {
-    const entry = await withWorldOf(file, async world => (await catalogOf(world)).get(run), environment)
+    const entry = await withWorldOf(file, async world => (await catalogOf(inStore(world, store))).get(run), environment)
     return entry?.is === 'whole' ? entry : undefined
   } catch {
     return undefined

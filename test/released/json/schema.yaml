@@ -1287,6 +1287,7 @@ backup:
   .secondBackup: string
   .status: '"abandoned" | "failed" | "finished" | "paused"'
   .stop: <stop>
+  .store: string
   .warnings: array
   .warnings[]: object
   .warnings[].error: string
@@ -2854,6 +2855,9 @@ status:
   .backup.last.value.appsBefore: null | object
   .backup.last.value.appsBefore.backup: string
   .backup.last.value.appsBefore.count: number
+  .backup.last.value.deletedHint: object
+  .backup.last.value.deletedHint.next: string
+  .backup.last.value.deletedHint.says: string
   .backup.last.value.newest: null | object
   .backup.last.value.newest.backup: string
   .backup.last.value.newest.finished: string
@@ -2882,6 +2886,9 @@ status:
   .backup.value.appsBefore.backup: string
   .backup.value.appsBefore.count: number
   .backup.value.backup: string
+  .backup.value.deletedHint: object
+  .backup.value.deletedHint.next: string
+  .backup.value.deletedHint.says: string
   .backup.value.finished: string
   .backup.value.newest: null | object
   .backup.value.newest.backup: string
@@ -3062,6 +3069,8 @@ status:
   .nightly.last.at: string
   .nightly.last.value: null | object
   .nightly.last.value.cron: string
+  .nightly.last.value.next: array
+  .nightly.last.value.next[]: string
   .nightly.last.value.problems: array
   .nightly.last.value.problems[]: string
   .nightly.noLogin: array
@@ -3070,8 +3079,43 @@ status:
   .nightly.trouble: string
   .nightly.value: null | object
   .nightly.value.cron: string
+  .nightly.value.next: array
+  .nightly.value.next[]: string
   .nightly.value.problems: array
   .nightly.value.problems[]: string
+  .stores: object
+  .stores.isDown: boolean
+  .stores.isPending: boolean
+  .stores.isSilent: boolean
+  .stores.lacksQuorum: boolean
+  .stores.last: object
+  .stores.last.at: string
+  .stores.last.value: array
+  .stores.last.value[]: object
+  .stores.last.value[].name: string
+  .stores.last.value[].newest: null | object
+  .stores.last.value[].newest.backup: string
+  .stores.last.value[].newest.finished: string
+  .stores.last.value[].problem: null | object
+  .stores.last.value[].problem.kind: '"behind" | "lost" | "unreachable"'
+  .stores.last.value[].problem.next: array
+  .stores.last.value[].problem.next[]: string
+  .stores.last.value[].problem.says: string
+  .stores.noLogin: array
+  .stores.noLogin[]: string
+  .stores.remedy: string
+  .stores.trouble: string
+  .stores.value: array
+  .stores.value[]: object
+  .stores.value[].name: string
+  .stores.value[].newest: null | object
+  .stores.value[].newest.backup: string
+  .stores.value[].newest.finished: string
+  .stores.value[].problem: null | object
+  .stores.value[].problem.kind: '"behind" | "lost" | "unreachable"'
+  .stores.value[].problem.next: array
+  .stores.value[].problem.next[]: string
+  .stores.value[].problem.says: string
 support:
   .: object
   .file: string
@@ -3203,6 +3247,12 @@ webhook:
   .seconds: number
   .started: string
   .state: string
+  .stores: array
+  .stores[]: object
+  .stores[].hasLost: boolean
+  .stores[].isUp: boolean
+  .stores[].name: string
+  .stores[].newestAt: null | string
   .text: string
   .was: string
   .what: string

@@ -1,0 +1,120 @@
+// Notices that a store has lost the newest backup that this host wrote, as an unmounted share has.
+import { because } from '../base/errors.ts'
+import { quoteIfNeeded } from '../ssh/quote.ts'
+import { backupFolder } from '../store/backup-folder.ts'
+import { findDeletedBackupsHint } from '../store/deleted-backups.ts'
+import { manifestName } from '../store/manifest.ts'
+import { type Dated, datedByName, oldestFirst } from '../store/order.ts'
+import { hasObject, wasRemoved } from '../store/removed.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
+import type { Does } from '../world/does.ts'
+import {
+  adviceFor,
+  copyNames,
+  inStore,
+  storeNameOf,
+  storeNames,
+  storeSettings,
+  withStoreTimeLimit,
+} from '../world/stores.ts'
+import type { WithStore } from '../world/world.ts'
+import { findWrittenByRelease, readWritten, updateWritten } from './written.ts'
+
+export interface LostBackup {
+  readonly backup: string
+  /** The store is back, and this one was written while it was away. */
+  readonly isHidden: boolean
+}
+
+/** @param newBackup has just been written, and explains nothing. @throws StoreError */
+export async function findLostBackup(world: WithStore, newBackup?: string): Promise<LostBackup | undefined> {
+  const [store, { cluster }] = [await world.store(), world.file]
+  const has = (backup: string) => hasObject(store, backupFolder(cluster, backup) + manifestName)
+  const isRemoved = (backup: string) => wasRemoved(store, cluster.name, backup)
+  const written = (await readWritten(world)).stores[store.where]
+  const newest = written?.newest ?? (await findWrittenByRelease(world, store.where))
+  if (newest === undefined || (newest === newBackup && !written?.lost)) return undefined
+  const earlier = written?.lost
+  const isEarlierBack = earlier !== undefined && (await has(earlier))
+  if ((await has(newest)) || (await isRemoved(newest))) {
+    const isStillLost = earlier !== undefined && !isEarlierBack && !(await isRemoved(earlier))
+    return isStillLost ? { backup: earlier, isHidden: false } : undefined
+  }
+  const other = await findNewestBeside(world, newBackup)
+  // Prune deletes a backup only if there is a newer one. Released versions also left no record of a removal.
+  if (other && (!written || oldestFirst(other, datedByName(newest)) > 0)) return undefined
+  return { backup: newest, isHidden: isEarlierBack }
+}
+
+async function findNewestBeside(world: WithStore, newBackup: string | undefined): Promise<Dated | undefined> {
+  for await (const entry of (await catalogOf(world)).newestFirst())
+    if (entry.is !== 'foreign' && entry.backup !== newBackup) return entry
+  return undefined
+}
+
+/** A loss is kept in the record: the new backup would hide it. @throws StoreError, or if the disk fails */
+export async function recordWritten(world: WithStore, backup: string): Promise<void> {
+  if (world.stateFolder === undefined) return
+  const { where } = await world.store()
+  const loss = await findLostBackup(world, backup)
+  const entry = { newest: backup, ...(loss && !loss.isHidden && { lost: loss.backup }) }
+  await updateWritten(world, ({ stores }) => ({ stores: { ...stores, [where]: entry } }))
+}
+
+/** For the backups of all runs, those of upgrades included. */
+export const recordingWritten = (takeBackup: Does<'take-backup'>): Does<'take-backup'> => ({
+  ...takeBackup,
+  async perform(action, world, context) {
+    const result = await takeBackup.perform(action, world, context)
+    await recordWritten(world, context.run).catch(error => context.say(`not recorded on this host: ${because(error)}`))
+    return result
+  },
+})
+
+/** After a person has filled the store again. */
+export async function forgetLoss(world: WithStore): Promise<void> {
+  if (!(await findLostBackup(world))) return
+  const { where } = await world.store()
+  const newest = (await findNewestBeside(world, undefined))?.backup
+  if (newest !== undefined) await updateWritten(world, ({ stores }) => ({ stores: { ...stores, [where]: { newest } } }))
+}
+
+export interface StoreProblem {
+  readonly says: string
+  readonly next: readonly string[]
+}
+
+export async function describeLoss(world: WithStore, { backup, isHidden }: LostBackup): Promise<StoreProblem> {
+  const [store, name] = [await world.store(), storeNameOf(world)]
+  const place = copyNames(world).length > 0 ? `store ${name} (${store.where})` : store.where
+  const says = `Backup ${backup}, which this host wrote, is no longer in ${place}.`
+  if (isHidden)
+    return {
+      says: `${says} It was written while the store was away, and may be in the folder under the mount.`,
+      next: ['take a new backup:  dcosctl backup'],
+    }
+  const isDirectory = 'directory' in (storeSettings(world) ?? {})
+  const hint = await findDeletedBackupsHint(store)
+  const [other] = storeNames(world).filter(each => each !== name)
+  return {
+    says: [says, ...(isDirectory ? ['Is it mounted?'] : []), ...(hint ? [hint.says] : [])].join(' '),
+    next: [
+      ...(isDirectory
+        ? [`if it is a share, mount it; see what is there now:  findmnt -T ${quoteIfNeeded(store.where)}`]
+        : []),
+      ...(hint ? [hint.next] : []),
+      ...(other === undefined ? [] : [`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
+      adviceFor(name, `if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`),
+    ],
+  }
+}
+
+/** Lists no store that has lost nothing. One that does not answer is left out. */
+export async function describeLosses(world: WithStore, names = storeNames(world)): Promise<readonly StoreProblem[]> {
+  const describe = async (one: WithStore) => {
+    const loss = await findLostBackup(one)
+    return loss ? [await describeLoss(one, loss)] : []
+  }
+  const found = names.map(name => withStoreTimeLimit(describe(inStore(world, name))).catch(() => []))
+  return (await Promise.all(found)).flat()
+}

@@ -1,0 +1,71 @@
+// Whether backups reach every store, stay there, and are still taken.
+import type { StoreState } from '../../copies/store-states.ts'
+import type { Finding, HealthCheck } from '../health-check.ts'
+
+const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
+
+function judge(states: readonly StoreState[], kinds: readonly string[], wanted: string): Finding | undefined {
+  const problems = states.flatMap(({ problem }) => (problem && kinds.includes(problem.kind) ? problem : []))
+  const [first] = problems
+  if (!first) return undefined
+  const unknown = problems.every(({ kind }) => kind === 'unreachable') && ({ unknown: true } as const)
+  return {
+    well: false,
+    ...unknown,
+    saw: problems.map(({ says }) => says).join(' '),
+    wanted,
+    remedy: first.next.join('; '),
+  }
+}
+
+export const storeChecks: readonly HealthCheck[] = [
+  {
+    id: 'backup-present',
+    title: 'Backups: no store has lost one',
+    category: 'backups',
+    severity: 'error',
+    why: 'If a share is not mounted, new backups go to the disk under it, and the older ones are out of reach. This host remembers the newest backup that it wrote to each store. One that was pruned or removed with dcosctl is not missed.',
+    source,
+    async ask({ stores }) {
+      const [states, wanted] = [await stores(), 'the newest backup that this host wrote, in each store']
+      const unknown = judge(states, ['unreachable'], wanted)
+      const saw = 'none that this host wrote is missing'
+      return (
+        judge(states, ['lost'], wanted) ?? (unknown ? { ...unknown, severity: 'warning' } : { well: true, saw, wanted })
+      )
+    },
+  },
+  {
+    id: 'backup-copied',
+    title: 'Backups: every store has the newest',
+    category: 'backups',
+    severity: 'warning',
+    why: 'A second store helps only if it can be read, and has the backup that you need.',
+    source,
+    async ask({ stores }) {
+      const [states, wanted] = [await stores(), 'the newest good backup in every store']
+      if (states.length < 2) return { well: true, saw: 'there is no second store', wanted }
+      const saw = `no store is behind: ${states.map(({ name }) => name).join(', ')}`
+      return judge(states, ['unreachable', 'behind', 'lost'], wanted) ?? { well: true, saw, wanted }
+    },
+  },
+  {
+    id: 'backup-schedule',
+    title: 'Backups: the schedule on this host starts them',
+    category: 'backups',
+    severity: 'warning',
+    why: 'A backup that does not start notifies nobody, and the last result stays that of the last good night.',
+    source,
+    async ask({ nightly }) {
+      const [found, wanted] = [await nightly(), 'a schedule that works, if this host has one']
+      if (!found) return { well: true, saw: 'none is installed on this host', wanted }
+      if (found.problems.length === 0) return { well: true, saw: `scheduled: ${found.cron}`, wanted }
+      return {
+        well: false,
+        saw: found.problems.join('; '),
+        wanted,
+        remedy: found.next?.[0] ?? 'see why:  dcosctl backup schedule show',
+      }
+    },
+  },
+]

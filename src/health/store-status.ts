@@ -1,0 +1,24 @@
+// What `dcosctl status` says about each store.
+import { ageOf } from '../config/duration.ts'
+import { mainStore } from '../config/schema.ts'
+import type { StoreState } from '../copies/store-states.ts'
+import { type Answer, knownNow } from './cluster-status.ts'
+
+/** Without a main store that can't be read: `backupStatus` fails with that. */
+export const storeProblems = (
+  stores: Answer<readonly StoreState[]> | undefined,
+): readonly NonNullable<StoreState['problem']>[] =>
+  ((stores && knownNow(stores)) ?? []).flatMap(({ name, problem }) =>
+    problem && (name !== mainStore || problem.kind !== 'unreachable') ? problem : [],
+  )
+
+/** Nothing about an only store that is as it should be: `sayBackups` says it all. */
+export function sayStores(stores: Answer<readonly StoreState[]> | undefined, now: Date): readonly string[] {
+  const states = (stores && knownNow(stores)) ?? []
+  if (states.length === 1 && states[0]?.problem?.kind !== 'lost') return []
+  return states.map(({ name, newest, problem }) => {
+    const has = newest ? `${newest.backup}, ${ageOf(newest.finished, now)} old` : 'no good backup'
+    if (problem?.kind === 'unreachable') return `${name}: can't be read`
+    return `${name}: ${has}${problem ? (problem.kind === 'lost' ? '; HAS LOST A BACKUP' : '; lacks the newest') : ''}`
+  })
+}

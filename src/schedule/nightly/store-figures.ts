@@ -1,0 +1,31 @@
+// What the metrics say about each store.
+import type { ClusterFile } from '../../config/schema.ts'
+import type { StoreState } from '../../copies/store-states.ts'
+import { readWritten } from '../../copies/written.ts'
+import { withWorldOf } from '../../lock/with-world.ts'
+import type { StoreFigures } from '../../notify/night.ts'
+import { takenAt } from '../../store/manifest.ts'
+import { inStore, storeNames } from '../../world/stores.ts'
+import type { World } from '../../world/world.ts'
+
+/** What this host remembers: for the time during a backup, and for a store that does not answer. */
+export function rememberedFigures(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<readonly StoreFigures[]> {
+  const remember = async (world: World, name: string): Promise<StoreFigures> => {
+    const written = (await readWritten(world)).stores[(await inStore(world, name).store()).where]
+    return { name, newestAt: written && takenAt(written.newest).toISOString(), hasLost: written?.lost !== undefined }
+  }
+  const rememberAll = (world: World) =>
+    Promise.all(storeNames(world).map(name => remember(world, name).catch(() => ({ name }))))
+  return file.notify.textfile === undefined ? Promise.resolve([]) : withWorldOf(file, rememberAll, environment)
+}
+
+export const figuresOf = (
+  states: readonly StoreState[],
+  remembered: readonly StoreFigures[],
+): readonly StoreFigures[] =>
+  states.map(({ name, newest, problem }) => {
+    if (newest !== undefined)
+      return { name, isUp: true, newestAt: newest?.finished ?? null, hasLost: problem?.kind === 'lost' }
+    const before = remembered.find(one => one.name === name)
+    return { ...before, name, isUp: false, newestAt: before?.newestAt ?? null }
+  })
