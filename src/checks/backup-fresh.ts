@@ -2,7 +2,7 @@
 import { sayDuration } from '../config/duration.ts'
 import type { Verdict } from '../plan/types.ts'
 import type { AssessedBackup, Catalog } from '../store/catalog.ts'
-import { findNewestGood, backupProblem } from '../store/newest-good.ts'
+import { backupProblem, findNewestGood } from '../store/newest-good.ts'
 import { datedByName, oldestFirst } from '../store/order.ts'
 import { backupTime } from '../survey/backup-time.ts'
 import { catalogOf } from '../survey/newest-backup.ts'

@@ -1,7 +1,6 @@
 // Runs `dcosctl restore`, from a backup or from a saved plan.
 import { locateBackup } from '../backup/locate-backup.ts'
-import { because, DcosctlError, Failed } from '../base/errors.ts'
-import { withTimeLimit } from '../base/time-limit.ts'
+import { because, DcosctlError } from '../base/errors.ts'
 import type { BaseCommand } from '../cli/base-command.ts'
 import { mainStore } from '../config/schema.ts'
 import { sayEarlierStates } from '../diff/earlier-states.ts'
@@ -12,7 +11,7 @@ import { planRestore, type RestoreFlags } from '../restore/plan-restore.ts'
 import { daysKeptAfterRestore, recordRestore } from '../store/restored.ts'
 import { isOutage } from '../survey/outage.ts'
 import type { ConfigFlag } from '../world/open-store.ts'
-import { inStore, storeNames } from '../world/stores.ts'
+import { inStore, storeNames, withStoreTimeLimit } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { releasingLeftovers } from './own-leftovers.ts'
 import { type PlanRunFlags, showOrRun } from './plan-and-run.ts'
@@ -52,8 +51,7 @@ export async function runRestore(
       )
       // The other stores are often why this one is used. `backup copy` brings the record to those that miss it.
       const others = storeNames(world).filter(name => name !== (store ?? mainStore))
-      const late = () => new Failed('no answer')
-      await Promise.allSettled(others.map(name => withTimeLimit(otherStoresTimeoutMs, recordIn(name), late)))
+      await Promise.allSettled(others.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
     }
     return showOrRun(command, world, { ...plan, notes: [...plan.notes, note] }, flags, record)
   })

@@ -4,7 +4,7 @@ import type { AssessedBackup, Catalog, CatalogEntry } from './catalog.ts'
 import { oldestFirst } from './order.ts'
 import { figuresIn } from './shrunk.ts'
 
-export interface PassedOver extends Problem {
+interface PassedOver extends Problem {
   readonly backup: string
   /** Missing if its manifest can't be read. */
   readonly assessed?: AssessedBackup

@@ -1,12 +1,12 @@
 // The time that a new backup is named and dated by. A wrong clock on this host must not put it out of order.
-import { sayDuration } from '../config/duration.ts'
+import { ageOf } from '../config/duration.ts'
 import { maxClockSkewMs } from '../store/order.ts'
 import { readStoreClock } from '../store/store-clock.ts'
 import type { World } from '../world/world.ts'
 import { newestBackup } from './newest-backup.ts'
 
 /** Each is what must be added to this host's clock. */
-export interface ClockOffsets {
+interface ClockOffsets {
   readonly mastersMs: number
   readonly storeMs: number | undefined
   /** A directory may have this host's own clock, and is then no second witness for it. */
@@ -45,7 +45,7 @@ export const backupTime = async (world: World): Promise<Date> => new Date((await
 export async function sayWrongClock(world: World): Promise<string | undefined> {
   const offsetMs = await offsetMsOf(world)
   if (offsetMs === 0) return undefined
-  const how = `${sayDuration(Math.round(Math.abs(offsetMs) / 60_000) * 60)} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
+  const how = `${ageOf(new Date(0), new Date(Math.round(Math.abs(offsetMs) / 60_000) * 60_000))} ${offsetMs > 0 ? 'behind' : 'ahead of'}`
   return `This host's clock is ${how} that of the servers, so the backup is dated by theirs. Set the clock that is wrong; see:  timedatectl`
 }
 

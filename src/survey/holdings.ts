@@ -4,12 +4,7 @@ import { refused } from '../base/errors.ts'
 import type { Absent, Holdings, Leads, Optional } from '../cluster/facts.ts'
 import { genconfServe, hasNone, noBootstrapHost } from '../cluster/omissions.ts'
 import { byRank } from '../cluster/ranks.ts'
-import {
-  genconfScript,
-  masterHoldsScript,
-  readGenconf,
-  readMasterHolds,
-} from '../dcos/holdings.ts'
+import { genconfScript, masterHoldsScript, readGenconf, readMasterHolds } from '../dcos/holdings.ts'
 import { units } from '../dcos/units.ts'
 import { sayBytes } from '../output/bytes.ts'
 import type { NodeName } from '../plan/types.ts'

@@ -5,6 +5,7 @@ import { planOfWay } from '../backup/ways.ts'
 import { Failed } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import { copyNewBackup, sayFailedCopies } from '../copies/copy.ts'
+import { recordingWritten } from '../copies/lost.ts'
 import type { StepContext } from '../engine/ports.ts'
 import { newRunName } from '../engine/runs.ts'
 import type { ActionOf } from '../plan/actions.ts'
@@ -40,7 +41,7 @@ export const takeSecondBackup: Does<'take-second-backup'> = {
     const planned = await planNow(world, action)
     const name = newRunName(await backupTime(world), randomBytes(2).toString('hex'))
     await context.recordName?.(name)
-    await takeBackup.perform(planned, world, { ...context, run: name })
+    await recordingWritten(takeBackup).perform(planned, world, { ...context, run: name })
     return checkBackup(world, store, name)
   },
 }

@@ -37,11 +37,11 @@ export function requireStoreName(world: Pick<World, 'file'>, name: string): void
 const storeTimeoutMs = 30_000
 
 /** For a look at several stores: one that is silent must not hold up the answer about the others. */
-export const withStoreTimeLimit = <T>(look: Promise<T>): Promise<T> =>
+export const withStoreTimeLimit = <T>(look: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
   withTimeLimit(
-    storeTimeoutMs,
+    timeoutMs,
     trackCall('network', () => look),
-    () => new Failed(`no answer within ${storeTimeoutMs / 1000} s`),
+    () => new Failed(`no answer within ${timeoutMs / 1000} s`),
   )
 
 type Failure = ReturnType<typeof errorJson>

@@ -13,6 +13,8 @@ import { freshStore, writeSample } from '../store/sample-backup.ts'
 
 const rules = { keep: { last: 1, daily: 0, weekly: 0, monthly: 0, yearly: 0 }, zone: 'UTC' }
 
+const mainOnly = { used: 'main', others: [], failed: [] }
+
 /** A backup for each night, without the kinds named for it. */
 const nights = (whole: Manifest, lacking: readonly (readonly string[])[]): Manifest[] =>
   lacking.map((kinds, night) => ({
@@ -36,11 +38,14 @@ test('what releases left out on purpose is no gap', () => {
 })
 
 test('a gap ends the backup with 3, and prints a cron line that still prunes', async () => {
-  const [whole, lacking] = nights((await writeSample(freshStore(), { readBack: true })).manifest, [[], ['marathon-groups']])
+  const [whole, lacking] = nights((await writeSample(freshStore(), { readBack: true })).manifest, [
+    [],
+    ['marathon-groups'],
+  ])
   const { file } = fakeWorld({ file: { retention: rules } }).world
 
-  expect(await copyAndReview(file, {}, whole && assessed(whole))).toBeUndefined()
-  expect(await copyAndReview(file, {}, lacking && assessed(lacking))).toMatchObject({
+  expect(await copyAndReview(file, {}, whole && assessed(whole), mainOnly)).toBeUndefined()
+  expect(await copyAndReview(file, {}, lacking && assessed(lacking), mainOnly)).toMatchObject({
     exitCode: 3,
     message: 'Backup 2026-11-11T020000Z-7f3a lacks marathon-groups: it is down.',
     state: expect.stringContaining('nothing is pruned'),

@@ -51,7 +51,11 @@ test('a damaged backup is an error, although an older one is good, until there i
   await take('2026-11-19T020000Z-2222')
 
   await writeFile(join(root, cluster.name, '2026-11-19T020000Z-2222', 'manifest.json'), '{"format": ')
-  expect(await ask()).toMatchObject({ severity: 'error', healthy: false, saw: expect.stringMatching(/^damaged: 2026-11-19T020000Z-2222 \(its manifest is damaged/) })
+  expect(await ask()).toMatchObject({
+    severity: 'error',
+    healthy: false,
+    saw: expect.stringMatching(/^damaged: 2026-11-19T020000Z-2222 \(its manifest is damaged/),
+  })
 
   await take('2026-11-20T020000Z-3333')
   expect(await ask()).toMatchObject({ healthy: true })

@@ -65,7 +65,10 @@ test('a backup in Glacier is listed as archived and kept, and reading it says wh
 
   expect(backupTable(await examine(), new Date())).toContain(`Archived: ${oldest}`)
   expect(decisions.filter(({ isKept }) => !isKept)).toMatchObject([{ backup: backupAt(days[1]) }])
-  expect(plan.notes).toEqual([expect.stringMatching(/^Before anything is deleted/), `${oldest} is kept: it is archived`])
+  expect(plan.notes).toEqual([
+    expect.stringMatching(/^Before anything is deleted/),
+    `${oldest} is kept: it is archived`,
+  ])
   await expect(verifyBackup(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
     trouble: 'archived',
     remedy: expect.stringContaining('restore-object'),

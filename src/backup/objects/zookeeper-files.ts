@@ -20,7 +20,6 @@ import { stoppedCopy } from './stopped-copy.ts'
 import { decodeAndCheckDigest, sayNote, WrongTreeError } from './zookeeper-digest.ts'
 import { type ChosenSource, chooseSource, rejectSource } from './zookeeper-source.ts'
 
-
 /** From a running server. */
 export const zookeeperFiles: OpenSource = async (world, object, signal) => {
   const source = await chooseSource(world, object, signal)

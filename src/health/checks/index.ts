@@ -45,4 +45,6 @@ export const healthChecks: readonly HealthCheck[] = [
 const ofAnyBackup = backupChecks.filter(({ id }) => !['backup-complete', 'replicated-logs-whole'].includes(id))
 
 export const checksFor = (kind: ClusterFile['kind']): readonly HealthCheck[] =>
-  kind === 'zookeeper' ? [...ensembleChecks, sameDataCheck, sameTreesCheck, znodeSize, ...ofAnyBackup, ...storeChecks] : healthChecks
+  kind === 'zookeeper'
+    ? [...ensembleChecks, sameDataCheck, sameTreesCheck, znodeSize, ...ofAnyBackup, ...storeChecks]
+    : healthChecks

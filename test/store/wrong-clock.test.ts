@@ -1,0 +1,127 @@
+// A wrong clock, on this host or in the store, changes neither the order of backups nor which one a run checks.
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { chosenName } from '../../src/backup/find-backup.ts'
+import { backupFresh } from '../../src/checks/backup-fresh.ts'
+import { backupTime, chooseOffsetMs, sayWrongClock } from '../../src/survey/backup-time.ts'
+import { catalogOf } from '../../src/survey/newest-backup.ts'
+import { dayMs, nightlyStore } from '../histories/nightly-store.ts'
+
+afterEach(() => void vi.useRealTimers())
+
+const hourMs = 3_600_000
+
+describe('a backup that a release has dated by a wrong clock', () => {
+  test('30 days early, is the newest, and prune keeps it', async () => {
+    const { take, world, prune } = nightlyStore({ last: 2 })
+    const [, second, behind] = [take(), take(), take({ hostOffMs: -30 * dayMs })]
+
+    expect(await chosenName(world, 'latest')).toBe(behind)
+    expect(await (await catalogOf(world)).get(behind)).toMatchObject({ misdated: 'too-early', problem: undefined })
+    expect((await prune()).toSorted()).toEqual([behind, second])
+  })
+
+  test('30 days late, is overtaken by the next one, and is never pruned', async () => {
+    const { take, world, prune } = nightlyStore({ last: 1 })
+    const [, ahead, next] = [take(), take({ hostOffMs: 30 * dayMs }), take()]
+
+    expect(await chosenName(world, 'latest')).toBe(next)
+    expect(await prune()).toEqual([next, ahead])
+  })
+
+  test.each([-30, 30])("is not lost, nor loses another, if the store's clock was %i days off as well", async days => {
+    const { take, prune } = nightlyStore({ last: 1 })
+    const wrong = { hostOffMs: days * dayMs, storeOffMs: days * dayMs }
+    const [, last] = days < 0 ? [take(), take(wrong)] : [take(wrong), take()]
+    vi.setSystemTime(Date.now() + 40 * dayMs)
+
+    expect(await prune()).toContain(last)
+  })
+})
+
+test('an old backup that is copied into the store later stays old', async () => {
+  const { take, world, store } = nightlyStore({ last: 2 })
+  const [old, newest] = [take(), take()]
+  store.touch(`orchard/${old}/manifest.json`, new Date(Date.now() + hourMs))
+
+  expect(await chosenName(world, 'latest')).toBe(newest)
+})
+
+test('a forged backup with a low zxid does not make an old one the newest', async () => {
+  const { take, world, store } = nightlyStore({ last: 2 })
+  const [old, newest] = [take(), take()]
+  const forged = take({ zxid: 0, isSigned: false })
+  store.touch(`orchard/${old}/manifest.json`, new Date(Date.now() + hourMs))
+
+  const { assessed } = await (await catalogOf(world)).all()
+
+  expect(assessed.map(({ backup }) => backup)).toEqual([old, newest, forged])
+})
+
+test("while this host's clock is behind, good backups are not blamed", async () => {
+  const { take, world } = nightlyStore({ last: 2 })
+  take()
+  take()
+  vi.setSystemTime(Date.now() - 30 * dayMs)
+
+  expect((await (await catalogOf(world)).all()).assessed.map(({ problem }) => problem)).toEqual([undefined, undefined])
+})
+
+describe("a run's last check", () => {
+  const ask = (world: Parameters<typeof backupFresh>[1], run: string) =>
+    backupFresh({ ask: 'backup-fresh', atMost: 3 * 86_400 }, world, new AbortController().signal, false, {
+      run,
+      dropped: new Set(),
+      held: new Set(),
+    })
+
+  test("names the run's backup, also if that is dated in the future", async () => {
+    const { take, world } = nightlyStore({ last: 2 })
+    take()
+    const own = take({ storeOffMs: -hourMs })
+
+    expect(await ask(world, own)).toMatchObject({ well: true, saw: expect.stringContaining(own) })
+  })
+
+  test('does not pass with the previous backup, but with a later one', async () => {
+    const { take, world, store } = nightlyStore({ last: 2 })
+    take()
+    const own = take()
+    await store.delete([`orchard/${own}/zookeeper/files.tar.zst`])
+
+    expect(await ask(world, own)).toMatchObject({ well: false, saw: `${own}: zookeeper/files.tar.zst is missing` })
+    const later = take()
+    expect(await ask(world, own)).toMatchObject({ well: true, saw: expect.stringContaining(later) })
+  })
+})
+
+describe('a new backup is dated by', () => {
+  const usual = { storeMs: undefined, isBucket: false, newestBackupMs: -dayMs }
+
+  test.each([
+    ['the masters, if the store agrees with them', { mastersMs: hourMs, storeMs: hourMs }, hourMs],
+    ['this host, if a bucket agrees with it', { mastersMs: -hourMs, storeMs: 0, isBucket: true }, 0],
+    ['the earlier time, if only a directory agrees with this host', { mastersMs: -hourMs, storeMs: 0 }, -hourMs],
+    ['this host, if the masters are ahead', { mastersMs: 300 * dayMs, storeMs: 0 }, 0],
+    [
+      'the later time, if this host is before the last backup',
+      { mastersMs: 30 * dayMs, newestBackupMs: 29 * dayMs },
+      30 * dayMs,
+    ],
+    ['this host, if the masters are before the last backup', { mastersMs: -30 * dayMs }, 0],
+  ])('%s', (_, offsets, wantedMs) => {
+    expect(chooseOffsetMs({ ...usual, ...offsets })).toBe(wantedMs)
+  })
+
+  test('the clock of most masters, and a warning says so', async () => {
+    const { world: plain, store } = nightlyStore({ last: 2 })
+    const trueMs = Date.now()
+    vi.setSystemTime(trueMs - 30 * dayMs)
+    store.offMs = 30 * dayMs
+    const clocks: Record<string, number> = { m1: 0, m2: trueMs, m3: trueMs }
+    const host = async (name: string) => ({ run: async () => ({ stdout: `${(clocks[name] ?? 0) / 1000}\n` }) })
+    const world = { ...plain, hosts: { host }, atLogin: new Map(Object.keys(clocks).map(name => [name, {}])) } as never
+
+    expect(await backupTime(world)).toEqual(new Date(trueMs))
+    expect(await sayWrongClock(world)).toContain("This host's clock is 30 d behind")
+  })
+})
