@@ -1,4 +1,4 @@
-// What people wait for on 3 masters and 3 agents, beside release 0.3.0 in the same run.
+// What people wait for on 3 masters and 3 agents, beside releases 0.3.0 and 0.4.0 in the same run.
 import { join } from 'node:path'
 import { labUnavailable } from '../lab/lab.ts'
 import { releasedDcosctl, releaseUnavailable } from '../released/released-dcosctl.ts'
@@ -8,16 +8,18 @@ import { type Cost, medianCost, missing } from './measure.ts'
 import { atMost, figure, say } from './report.ts'
 
 const bench = 'waiting'
-const release = 'b3218cff'
+const [release, lastRelease] = ['b3218cff', '335216ac']
 
-const reason = labUnavailable() ?? releaseUnavailable(release) ?? missing({})
+const reason = labUnavailable() ?? releaseUnavailable(release) ?? releaseUnavailable(lastRelease) ?? missing({})
 if (reason) say({ bench, skipped: reason })
 else
   await withDesk({ masters: 3, agents: 3 }, async desk => {
     const before = built(releasedDcosctl(release), join(desk.folder, 'before'))
     await slowLogins(desk, before)
+    const last = built(releasedDcosctl(lastRelease), join(desk.folder, 'last'))
+    await compare('backup beside 0.4.0', 7, 1.1, both(desk, { '0.4.0': last }, 'backup'))
     await deadAgent(desk)
-    await manyBackups(desk, before)
+    await manyBackups(desk, before, last)
     betweenMasters(desk)
   })
 
@@ -31,8 +33,9 @@ async function compare(name: string, rounds: number, wanted: number, two: Record
   atMost(bench, name, own / other, wanted)
 }
 
-function both({ time, dcosctl }: BenchDesk, before: string, ...args: readonly string[]) {
-  return { today: () => time([dcosctl, ...args]), '0.3.0': () => time([before, ...args]) }
+function both({ time, dcosctl }: BenchDesk, other: Record<string, string>, ...args: readonly string[]) {
+  const programs = Object.entries({ today: dcosctl, ...other })
+  return Object.fromEntries(programs.map(([name, program]) => [name, () => time([program, ...args])]))
 }
 
 async function deadAgent({ lab, time, dcosctl, healthy }: BenchDesk): Promise<void> {
@@ -51,16 +54,17 @@ async function slowLogins(desk: BenchDesk, before: string): Promise<void> {
   // 0.3.0 refuses nodes that have the role files of a cloud template.
   await everywhere('find /etc/mesosphere/roles -type f ! -name master ! -name "slave*" -delete')
   await everywhere("sed -i '1i sleep 0.2' /home/core/.bashrc")
-  await compare('check with slow logins', 7, 0.6, both(desk, before, 'check'))
-  await compare('status with slow logins', 7, 0.85, both(desk, before, 'status'))
+  await compare('check with slow logins', 7, 0.6, both(desk, { '0.3.0': before }, 'check'))
+  await compare('status with slow logins', 7, 0.85, both(desk, { '0.3.0': before }, 'status'))
   await everywhere('sed -i 1d /home/core/.bashrc')
 }
 
-async function manyBackups(desk: BenchDesk, before: string): Promise<void> {
+async function manyBackups(desk: BenchDesk, before: string, last: string): Promise<void> {
   const { bucket, endpoint, region } = desk.lab.description.s3 ?? {}
   desk.configure({ store: { s3: { bucket, endpoint, region, pathStyle: true } } })
   desk.time([process.execPath, join(import.meta.dirname, 'many-backups-once.ts'), '600'])
-  await compare('backup list of 600', 3, 0.5, both(desk, before, 'backup', 'list'))
+  await compare('backup list of 600', 3, 0.5, both(desk, { '0.3.0': before }, 'backup', 'list'))
+  await compare('backup list of 600 beside 0.4.0', 5, 1.1, both(desk, { '0.4.0': last }, 'backup', 'list'))
   desk.configure()
 }
 
@@ -71,8 +75,10 @@ function betweenMasters({ time, dcosctl }: BenchDesk): void {
   for (const line of stdout.split('\n').filter(each => each.startsWith('{'))) {
     const { event, part = '', verdict, at, node } = JSON.parse(line)
     if (event === 'gate-asked' && /^masters\/.*\/all-serving$/.test(part) && verdict.well) serving ??= Date.parse(at)
-    if (event !== 'lane-started' || serving === undefined) continue
-    atMost(bench, `seconds from "serving" to the turn of ${node}`, (Date.parse(at) - serving) / 1000, 15)
+    // After the last master, the turn is that of the second backup.
+    const next = event === 'lane-started' ? node : part.startsWith('backup-2/') && 'the second backup'
+    if (!next || serving === undefined) continue
+    atMost(bench, `seconds from "serving" to the turn of ${next}`, (Date.parse(at) - serving) / 1000, 15)
     serving = undefined
   }
 }
