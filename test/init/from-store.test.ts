@@ -25,7 +25,7 @@ const recipient = await identityToRecipient(identity)
 const hostKey = publicKeyText(strangersKey.publicKey)
 
 /** As an operator has it: with comments, and known hosts in a file of their own. */
-async function controlHost(master: string) {
+async function controlHost(master: string, more: object) {
   const folder = scratch()
   const knownHosts = join(folder, 'known_hosts')
   writeFileSync(knownHosts, `${master} ${hostKey}\n`)
@@ -33,12 +33,18 @@ async function controlHost(master: string) {
   const masters = [{ name: 'm1', address: master }]
   const ssh = { knownHosts: [knownHosts], config: '/dev/null' }
   const path = join(folder, 'dcosctl.yaml')
-  writeFileSync(path, `# ours since 2019\n${stringify({ cluster, masters, ssh, encryption: [recipient] })}`)
+  writeFileSync(path, `# ours since 2019\n${stringify({ cluster, masters, ssh, encryption: [recipient], ...more })}`)
   return (await loadClusterFile([{ path, isFound: false }])).file
 }
 
-async function take(store: Store, backup: string, master: string, signedBy: PrivateSshKey | 'nobody'): Promise<void> {
-  const world = { ...fakeWorld().world, file: await controlHost(master) }
+async function take(
+  store: Store,
+  backup: string,
+  master: string,
+  signedBy: PrivateSshKey | 'nobody',
+  more = {},
+): Promise<void> {
+  const world = { ...fakeWorld().world, file: await controlHost(master, more) }
   const place = { store, cluster: world.file.cluster, backup, encryption: ageFor([recipient]), readBack: true }
   const writer = backupWriter({ ...place, signedBy })
   for (const [name, what] of [
@@ -115,4 +121,30 @@ test("if the cluster file can't be written, the known hosts don't stay in the wa
 
   rmSync(config)
   expect(await init(fingerprint(ownKey.publicKey))).toMatchObject({ backup: monday })
+})
+
+test.each([
+  ['is missing', (path: string) => rmSync(path)],
+  ['was changed', (path: string) => writeFileSync(path, readFileSync(path).fill('x', 200, 204))],
+])('if the cluster file of the newest backup %s, it takes the one before, and says so', async (fault, damage) => {
+  const root = scratch()
+  await take(directoryStore(root), monday, '10.0.0.1', ownKey)
+  await take(directoryStore(root), tuesday, '10.0.0.2', ownKey)
+  damage(join(root, 'orchard', tuesday, 'control/dcosctl.yaml.zst.age'))
+  const { init } = await newHost({ from: root, endpoint: undefined })
+
+  expect(await init(fingerprint(ownKey.publicKey))).toMatchObject({
+    backup: monday,
+    notes: [`${tuesday} was skipped: control/dcosctl.yaml.zst.age ${fault}.`],
+  })
+})
+
+test('from a second store, it says that the new file names another main store', async () => {
+  const root = scratch()
+  await take(directoryStore(root), monday, '10.0.0.1', ownKey, { store: { directory: '/srv/lost' } })
+  const { init } = await newHost({ from: root, endpoint: undefined })
+
+  expect((await init(fingerprint(ownKey.publicKey))).notes).toEqual([
+    expect.stringContaining(`still names /srv/lost as the main store, not ${root}`),
+  ])
 })
