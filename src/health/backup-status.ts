@@ -9,9 +9,10 @@ import { assessBackup } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
 import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { findEarlier, findNewestGood } from '../store/newest-good.ts'
-import { figuresIn, findLosses, shrinking, znodesIn } from '../store/shrunk.ts'
+import { figuresIn, findLosses, shrinking } from '../store/shrunk.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
+import { backedUpTree } from './znodes-lost.ts'
 
 export interface BackupStatus {
   readonly newest: {
@@ -24,6 +25,7 @@ export interface BackupStatus {
     /** Whether a new backup would have no such limits. During an upgrade it would have more. */
     readonly isOutdated: boolean
     readonly znodes?: number | undefined
+    readonly zxid?: string | undefined
   } | null
   /** If the newest has far less in it than the one before. */
   readonly shrunk?: { readonly before: string; readonly says: string } | undefined
@@ -45,7 +47,7 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
   const apps = appsIn(newest ? [newest] : passedOver.flatMap(({ assessed }) => assessed ?? []).slice(0, 1))
   if (!newest)
     return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await world.store()) }
-  const { backup, finished, manifest } = newest
+  const { manifest } = newest
   const [running, earlier] = await Promise.all([versions, findEarlier(catalog, newest)])
   const manifests = earlier.map(one => one.manifest)
   const [loss] = findLosses(manifest, manifests, world.file.checks.limits[shrinking.id])
@@ -53,7 +55,7 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
   const limits = sayLimits(restores.filter(({ can, but }) => can === 'no' || (can === 'yes' && but !== undefined)))
   const isOutdated = limits.length > 0 && running.length === 1
   return {
-    newest: { backup, finished, host: manifest.host, limits, isOutdated, znodes: znodesIn(manifest) },
+    newest: { ...backedUpTree(newest), host: manifest.host, limits, isOutdated },
     shrunk: loss && { before: loss.before, says: loss.says },
     apps,
     appsBefore: appsIn(earlier),

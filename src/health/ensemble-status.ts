@@ -7,6 +7,7 @@ import { hex } from '../formats/zookeeper/damage.ts'
 import { foldLine } from '../plan/wrap.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
 import type { World } from '../world/world.ts'
+import type { ServerState } from '../zookeeper/session/four-letter.ts'
 import { answerTo } from './ask-again.ts'
 import {
   type BackupStatus,
@@ -17,10 +18,14 @@ import {
   sayBackups,
   sayNightly,
 } from './backup-status.ts'
-import { type Answer, knownNow } from './cluster-status.ts'
+import { backupShrunk, znodesLost } from './causes/apps.ts'
+import { asCauses } from './causes/diagnose.ts'
+import { causeLines, remediesOf } from './causes/say-causes.ts'
+import { type Answer, type Cause, knownNow } from './cluster-status.ts'
 import { sayOr } from './status-page.ts'
 import { lockOf } from './status-parts.ts'
 import { sayStores, storeProblems } from './store-status.ts'
+import { largestTree } from './znodes-lost.ts'
 
 interface MemberRow {
   readonly name: string
@@ -36,13 +41,18 @@ export interface EnsembleStatus {
   readonly backup: Answer<BackupStatus>
   readonly stores?: Answer<readonly StoreState[]>
   readonly nightly: Answer<Nightly>
+  /** Only of lost data. */
+  readonly causes: readonly Cause[]
   readonly next: readonly string[]
 }
 
 export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
   const { cluster, masters } = world.file
+  const servers: ServerState[] = []
   const serverOf = async (name: string) => {
-    const { mode, zxid, version = null } = await serverState(world, name)
+    const server = await serverState(world, name)
+    servers.push(server)
+    const { mode, zxid, version = null } = server
     return { mode, zxid: hex(zxid), version }
   }
   const [members, held, backup, stores, nightly] = await Promise.all([
@@ -57,12 +67,21 @@ export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
   const lock = 'value' in held ? { value: held.value?.says ?? null } : { trouble: held.trouble }
   const areServing = members.every(({ server }) => 'value' in server)
   const upkeep = [...storeProblems(stores).flatMap(problem => problem.next), ...(knownNow(nightly)?.next ?? [])]
-  const next = knownNow(held)?.run.next ?? (areServing ? upkeep : ['see what to do:  dcosctl check'])
-  return { kind: 'zookeeper', cluster, members, lock, backup, stores, nightly, next }
+  const evidence = { backup, ...largestTree(servers) }
+  // A restore that is under way changes the tree on purpose.
+  const causes = knownNow(held)
+    ? []
+    : [znodesLost, backupShrunk].flatMap(({ id, find }) => asCauses(id, find(evidence)))
+  const next = knownNow(held)?.run.next ?? [
+    ...(areServing ? [] : ['see what to do:  dcosctl check']),
+    ...remediesOf(causes),
+    ...(areServing ? upkeep : []),
+  ]
+  return { kind: 'zookeeper', cluster, members, lock, backup, stores, nightly, causes, next }
 }
 
 export function ensemblePage(
-  { cluster, members, lock, backup, stores, nightly, next }: EnsembleStatus,
+  { cluster, members, lock, backup, stores, nightly, causes, next }: EnsembleStatus,
   now: Date,
 ): string {
   const rows = members.map(({ name, address, server }) =>
@@ -73,6 +92,7 @@ export function ensemblePage(
   return [
     `${cluster.name} (${cluster.id})`,
     '',
+    ...causeLines(causes),
     table(['member', 'address', 'state', 'version', 'zxid'], rows, [16, 16, 11, 8], false),
     ...members.flatMap(({ server }) => ('value' in server ? [] : foldLine(`  ${withoutLineBreaks(server.trouble)}`))),
     '',

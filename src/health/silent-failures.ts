@@ -1,19 +1,31 @@
-// What plain `dcosctl check` says beside its checks: failures of backups that may have notified nobody.
+// What plain `dcosctl check` says beside its checks: lost data and failures of backups that may have notified nobody.
 import { describeLosses } from '../copies/lost.ts'
+import { newestBackup } from '../survey/newest-backup.ts'
+import { withStoreTimeLimit } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { nightlyHere } from './backup-status.ts'
 import type { Found } from './causes/cause.ts'
-import { asSentence } from './causes/diagnose.ts'
+import { asCauses } from './causes/diagnose.ts'
 import { backupLost, describeSchedule, scheduleBroken } from './causes/upkeep.ts'
 import type { Cause } from './cluster-status.ts'
+import { backedUpTree, describeZnodeLoss, readLiveTree, znodesLostId } from './znodes-lost.ts'
 
 /** They are no reason for an exit code: the cluster is healthy. */
 export async function findSilentFailures(world: World): Promise<readonly Cause[]> {
-  const [losses, nightly] = await Promise.all([
+  const [lostZnodes, losses, nightly] = await Promise.all([
+    findZnodeLoss(world).catch(() => []),
     describeLosses(world),
     nightlyHere(world.file.cluster.name).catch(() => undefined),
   ])
-  const causes = (id: string, found: readonly Found[]) =>
-    found.map(({ says, next }) => ({ id, nodes: [], says: asSentence(says), next, explains: [] }))
-  return [...causes(backupLost.id, losses), ...causes(scheduleBroken.id, describeSchedule(nightly))]
+  return [
+    ...asCauses(znodesLostId, lostZnodes),
+    ...asCauses(backupLost.id, losses),
+    ...asCauses(scheduleBroken.id, describeSchedule(nightly)),
+  ]
+}
+
+async function findZnodeLoss(world: World): Promise<readonly Found[]> {
+  if (!world.file.store) return []
+  const [live, { newest }] = await Promise.all([readLiveTree(world), withStoreTimeLimit(newestBackup(world))])
+  return describeZnodeLoss(live, newest && backedUpTree(newest))
 }

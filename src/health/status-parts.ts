@@ -17,7 +17,6 @@ import { lastBackupBefore } from '../survey/newest-backup.ts'
 import { absentAgents, refusedAgents } from '../survey/refused-agents.ts'
 import { seeRunningSteps } from '../survey/running-steps.ts'
 import { unreachableAgents } from '../survey/unreachable-agents.ts'
-import { serverCounters } from '../survey/zookeeper-server.ts'
 import { masterNames, serviceOn, type World } from '../world/world.ts'
 import { sayMoment } from './causes/cause.ts'
 import type { Agents, Apps, Cause } from './cluster-status.ts'
@@ -69,10 +68,6 @@ export async function appsOf(world: World): Promise<Apps> {
     },
   }
 }
-
-export const znodesNow = async (world: World): Promise<number | undefined> =>
-  Number((await firstThatAnswers(masterNames(world), node => serverCounters(world, node))).get('zk_znode_count')) ||
-  undefined
 
 /** Who holds the lock; where the run is from this workstation, also how far it is. */
 export async function lockOf(world: World) {

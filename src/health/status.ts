@@ -29,7 +29,8 @@ import {
   type MasterRow,
 } from './cluster-status.ts'
 import { findLeftoversOnAgents, findStepOn } from './leftovers.ts'
-import { agentsOf, appsOf, lockOf, znodesNow } from './status-parts.ts'
+import { agentsOf, appsOf, lockOf } from './status-parts.ts'
+import { readLiveTree } from './znodes-lost.ts'
 
 export const statusOfCluster = (world: World, now = new Date()): Promise<ClusterStatus> => oneLook(world, now).whole
 
@@ -85,7 +86,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
         findLeftoversOnAgents(world, knownNow(await lock)?.agents ?? []),
       longTime,
     ),
-    znodes: asking(() => znodesNow(world), someTime),
+    tree: asking(() => readLiveTree(world), someTime),
     lastTry: asking(async () => (await readLastBackup(lastBackupPath(process.env, cluster.name), cluster.id))?.ended),
     lostLogs: asking(() => mastersWithLostLogs(world)),
     agents: asking(() => agentsOf(world)),
@@ -105,8 +106,8 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     const [agents, apps] = [ask.agents(now), ask.apps(now)]
     const locked = ask.lock(now)
     const [leftovers, onSteps] = [ask.leftovers(now, locked), Promise.all(ask.steps.map(step => step(now)))]
-    const [znodes, lastTry, lostLogs, lock, backup, stores, nightly, onAgents, ...onMasters] = await Promise.all([
-      ask.znodes(now).then(knownNow),
+    const [tree, lastTry, lostLogs, lock, backup, stores, nightly, onAgents, ...onMasters] = await Promise.all([
+      ask.tree(now).then(knownNow),
       ask.lastTry(now).then(knownNow),
       ask.lostLogs(now),
       locked,
@@ -131,7 +132,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     const { steps: onAgentsSteps = [], behind } = knownNow(await leftovers) ?? {}
     const steps = [...(await onSteps).flatMap(answer => knownNow(answer) ?? []), ...onAgentsSteps]
     const { run, followed } = knownNow(lock) ?? {}
-    const causes = diagnose({ ...answers, nodes, znodes, lastTry, run, followed, steps, behind, here, now })
+    const causes = diagnose({ ...answers, nodes, ...tree, lastTry, run, followed, steps, behind, here, now })
     return { ...answers, causes, next: remediesOf(causes) }
   }
 }

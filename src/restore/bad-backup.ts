@@ -6,6 +6,7 @@ import type { MadeFrom } from '../plan/types.ts'
 import { notes } from '../plan/words.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { assessBackup, formatDamagedObject, mayRestore, restorableFrom } from '../store/assessment.ts'
+import { findLossesBefore, formatLoss } from '../store/losses-before.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { WrongIdentity } from '../store/open-object.ts'
 import { lacksMajority, objectsFor } from '../store/restorable.ts'
@@ -46,15 +47,22 @@ const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], ca
  */
 export async function requireRestorable(world: World, asked: Asked, backup: Manifest): Promise<readonly string[]> {
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
-  const entry = await (await ifThere(catalogOf(world), isDenied))?.get(backup.backup)
-  if (entry?.is !== 'whole') return []
+  const catalog = await ifThere(catalogOf(world), isDenied)
+  const entry = await catalog?.get(backup.backup)
+  if (!catalog || entry?.is !== 'whole') return []
   const { what } = parseOnly(asked.only)
   const needed = objectsFor(backup, what).map(({ name }) => name)
   const lost = entry.lost.filter(({ object }) => needed.includes(object))
   // Of several copies of the replicated logs, one is enough.
   if (lost.length > 0 && lost.length === needed.length)
     throw await suggestAnother(world, asked, damageError(backup, lost), backup.backup)
+  // Trouble with another backup must not stop the restore of this one.
+  const losses = await ifThere(
+    findLossesBefore(catalog, entry, world.file.checks.limits),
+    error => error instanceof StoreError,
+  )
   return notes(
+    ...(losses ?? []).map(loss => formatLoss(backup.backup, loss)),
     entry.problem?.kind === 'damaged' && `The backup is damaged: ${entry.problem.why}.`,
     entry.misdated !== undefined && 'The time in the name of the backup is wrong: see  dcosctl backup list',
     (what === 'zookeeper' || what === 'path') &&

@@ -19,6 +19,9 @@ export const figuresIn = ({ objects }: Manifest, bySnapshot = false): ReadonlyMa
 
 export const znodesIn = (manifest: Manifest): number | undefined => figuresIn(manifest).get('znodes')
 
+export const isFarFewer = (now: number, had: number, limit = shrinking.usual): boolean =>
+  (had - now) * 100 > had * limit
+
 export interface Loss {
   readonly figure: Figure
   /** The last backup that had more. */
@@ -39,7 +42,7 @@ export function findLosses(after: Manifest, earlier: readonly Manifest[], limit 
   return [...figuresIn(after)].flatMap(([figure, now]) => {
     const before = earlier.find(one => figuresIn(one).has(figure))
     const had = (before && figuresIn(before, bySnapshot).get(figure)) ?? 0
-    if (!before || (had - now) * 100 <= had * limit) return []
+    if (!before || !isFarFewer(now, had, limit)) return []
     return { figure, before: before.backup, says: `${now} ${figure}, ${had} in ${before.backup}` }
   })
 }

@@ -64,9 +64,12 @@ export function site({ hasCopy = true, more = {} } = {}) {
     const environment = { XDG_STATE_HOME: join(folder, name), HOME: folder, PATH: process.env.PATH }
     hasKeyAlready(environment.XDG_STATE_HOME)
     const world = openWorld(file, environment)
-    const watching = { file, configPath, environment, skipBeside: false, complain: () => {} }
+    const complaints: string[] = []
+    const complain = (line: string) => void complaints.push(line)
+    const watching = { file, configPath, environment, skipBeside: false, complain }
     return {
       world,
+      complaints,
       /** @param spoil changes the main store */
       async night(day: number, { only, spoil }: { only?: string; spoil?: (store: Store) => Store } = {}) {
         const spoilt = spoil ? { ...world, store: () => world.store().then(spoil) } : world

@@ -86,6 +86,9 @@ const broken: Readonly<Record<string, Partial<Seen>>> = {
     }),
   },
   'backup-shrunk': { backup: manifestOf({}, 4), backupBefore: manifestOf({ backup: '2026-11-19T020000Z-11aa' }) },
+  'znodes-lost': {
+    backup: manifestOf({ objects: [object('zookeeper/m2.tar.zst', 'zookeeper-files', { znodes: 9000 })] }),
+  },
   'backup-present': { stores: [{ name: 'main', problem: { kind: 'lost', says: 'gone', next: ['mount it'] } }] },
   'backup-copied': {
     stores: [...healthy.stores, { name: 'offsite', problem: { kind: 'behind', says: 'old', next: ['copy'] } }],

@@ -193,7 +193,7 @@ export function observed(seen: Seen): Observed {
   return {
     world: fakeWorld({ masters: 5 }).world,
     masters,
-    servers: async () => [],
+    servers: async () => ofEach({ mode: 'follower', zxid: 1n, version: '3.4.14', znodes: Number(mntr.zk_znode_count) }),
     memberHosts: async () => [],
     zookeeper: async () => ofEach(parseMntr(text.join(''))),
     mesos: async () => ofEach(metrics),

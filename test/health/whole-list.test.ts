@@ -30,6 +30,7 @@ test('a healthy cluster has only findings that are true of it', async () => {
       "note backup-complete: there is no backup",
       "note replicated-logs-whole: there is no backup",
       "note backup-shrunk: there is no backup",
+      "note znodes-lost: there is no backup",
       "note backup-encrypted: there is no backup",
       "warning certificate: m1, m2, m3: nothing listens on port 443",
     ]

@@ -3,7 +3,8 @@ import { listSome } from '../../cluster/list-some.ts'
 import { asRootOn, units } from '../../dcos/units.ts'
 import { quoteIfNeeded } from '../../ssh/quote.ts'
 import { knownNow } from '../cluster-status.ts'
-import { type CauseRow, sayMoment } from './cause.ts'
+import { describeZnodeLoss, znodesLostId } from '../znodes-lost.ts'
+import { type CauseRow, type ClusterEvidence, type Found, sayMoment } from './cause.ts'
 
 const appsLost: CauseRow = {
   id: 'apps-lost',
@@ -56,31 +57,15 @@ export const deploymentStuck: CauseRow = {
     }),
 }
 
-/** Our own limits. Tasks and sessions come and go, but not so many. */
-const manyZnodes = { share: 0.3, least: 100 }
+export const znodesLost = {
+  id: znodesLostId,
+  find: ({ backup, znodes, zxid }: Pick<ClusterEvidence, 'backup' | 'znodes' | 'zxid'>): readonly Found[] =>
+    describeZnodeLoss({ znodes, zxid }, knownNow(backup)?.newest),
+} satisfies CauseRow
 
-const znodesLost: CauseRow = {
-  id: 'znodes-lost',
-  find({ znodes, backup }) {
-    const newest = knownNow(backup)?.newest
-    if (znodes === undefined || newest?.znodes === undefined) return []
-    if (newest.znodes - znodes < Math.max(manyZnodes.least, newest.znodes * manyZnodes.share)) return []
-    const says = `ZooKeeper has ${znodes} znodes; at ${sayMoment(newest.finished)} it had ${newest.znodes}.`
-    return [
-      {
-        says,
-        next: [
-          `see what is missing:  dcosctl backup diff ${newest.backup}`,
-          'or, if that is meant, take a backup:  dcosctl backup',
-        ],
-      },
-    ]
-  },
-}
-
-const backupShrunk: CauseRow = {
+export const backupShrunk = {
   id: 'backup-shrunk',
-  find({ backup }) {
+  find({ backup }: Pick<ClusterEvidence, 'backup'>): readonly Found[] {
     const { shrunk } = knownNow(backup) ?? {}
     if (!shrunk) return []
     const says = `The newest backup may hold damage: it has ${shrunk.says}, the last one without it.`
@@ -94,7 +79,7 @@ const backupShrunk: CauseRow = {
       },
     ]
   },
-}
+} satisfies CauseRow
 
 /** Apps are also removed on purpose, so this ends with the next backup. */
 const appsLostEarlier: CauseRow = {

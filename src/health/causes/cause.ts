@@ -26,6 +26,7 @@ export interface ClusterEvidence extends ClusterAnswers {
   }
   /** How many ZooKeeper has. */
   readonly znodes?: number | undefined
+  readonly zxid?: string | undefined
   /** How the last backup on this host ended. */
   readonly lastTry?: LastBackup['ended'] | undefined
   readonly now: Date

@@ -2,7 +2,7 @@
 import { listSome } from '../../cluster/list-some.ts'
 import type { Answer, Cause, Symptom } from '../cluster-status.ts'
 import { appCauses, lossCauses } from './apps.ts'
-import type { CauseRow, ClusterEvidence } from './cause.ts'
+import type { CauseRow, ClusterEvidence, Found } from './cause.ts'
 import { hostCauses } from './hosts.ts'
 import { agentsBehind, stepRunning } from './leftovers.ts'
 import { serviceCauses } from './services.ts'
@@ -69,6 +69,10 @@ export function diagnose(evidence: ClusterEvidence): readonly Cause[] {
   const mayBackUp = isWhole && !causes.some(({ id }) => [halfUpgraded, ...lossCauses].some(row => row.id === id))
   return mayBackUp ? [...causes, ...backupCauses.flatMap(ask)] : [...causes, ...ask(backupLost)]
 }
+
+/** For what is found without `diagnose`, and explains no symptom. */
+export const asCauses = (id: string, found: readonly Found[]): readonly Cause[] =>
+  found.map(({ says, next }) => ({ id, nodes: [], says: asSentence(says), next, explains: [] }))
 
 /** Names of nodes keep their case. */
 export const asSentence = (text: string): string =>

@@ -5,7 +5,9 @@ import { restorableFrom } from '../../store/assessment.ts'
 import { allMissingIn } from '../../store/gaps.ts'
 import { incompleteLogs, repairLogs, restorableLogs } from '../../store/restorable.ts'
 import { findLosses, shrinking } from '../../store/shrunk.ts'
+import { valuesOf } from '../answers.ts'
 import type { Finding, HealthCheck } from '../health-check.ts'
+import { backedUpTree, describeZnodeLoss, largestTree, znodesLostId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
 
@@ -126,6 +128,27 @@ export const backupChecks: readonly HealthCheck[] = [
       if (!first) return { well: true, saw: `${newest.backup} has as much as ${before.backup}`, wanted }
       const remedy = `see what is missing:  dcosctl backup diff ${first.before} ${newest.backup}`
       return { well: false, saw: `${newest.backup} has ${losses.map(({ says }) => says).join(', ')}`, wanted, remedy }
+    },
+  },
+  {
+    id: znodesLostId,
+    title: 'ZooKeeper: it has not lost much since the newest backup',
+    category: 'zookeeper',
+    severity: 'warning',
+    why: 'Servers that have lost their data folders start empty, and look healthy. This warns if 30 % of the znodes are gone and these are at least 100, or if more than half are gone and the zxid is lower than in the backup.',
+    source: `${documentation} (our own limit)`,
+    async ask({ newestBackups, servers }) {
+      const wanted = 'about as many znodes as in the newest backup, or more'
+      const [[newest], answers] = await Promise.all([newestBackups(), servers()])
+      if (!newest) return noBackup(wanted)
+      const [live, then] = [largestTree(valuesOf(answers)), backedUpTree(newest)]
+      if (live.znodes === undefined || then.znodes === undefined) {
+        const why = then.znodes === undefined ? `${then.backup} has no znodes` : 'no server says how many znodes it has'
+        return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${why}`, wanted }
+      }
+      const [loss] = describeZnodeLoss(live, then)
+      if (loss) return { well: false, saw: loss.says, wanted, remedy: loss.next.join('; ') }
+      return { well: true, saw: `${live.znodes} znodes, ${then.znodes} in ${then.backup}`, wanted }
     },
   },
   {

@@ -14,8 +14,11 @@ import { sayBytes } from '../../output/bytes.ts'
 import type { RunResult } from '../../runs/drive.ts'
 import { runError, stoppedAfterBackup } from '../../runs/outcome.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
+import { findLossesBefore, formatLoss } from '../../store/losses-before.ts'
+import type { Loss } from '../../store/shrunk.ts'
 import { catalogOf } from '../../survey/newest-backup.ts'
 import { copyNames, inStore, storeNames } from '../../world/stores.ts'
+import type { World } from '../../world/world.ts'
 import type { BackupResult } from './fail-over.ts'
 import { goodOf, type Newest, newestGood, sayNewest } from './newest-good.ts'
 import { processMark, refuseBesidePrevious } from './previous-backup.ts'
@@ -88,10 +91,10 @@ export async function withNotifications(
   const end = async (came: Watched): Promise<Watched> => {
     const { left, ending: thrown } = came
     const stores = left?.stores ?? { used: mainStore, failed: [], others: copyNames({ file }) }
-    const own = left && !thrown ? await assessOwn(watching, left.run, stores.used) : undefined
+    const { own, losses = [] } = left && !thrown ? await assessOwn(watching, left.run, stores.used) : {}
     // Without a usable key it is unsigned, and the run has warned of that.
     const taken = own && (!own.problem || own.problem.kind === 'untrusted') ? goodOf(own) : undefined
-    const flaws = own ? sayFlaws(own.manifest) : []
+    const flaws = own ? [...sayFlaws(own.manifest), ...losses.map(loss => formatLoss(own.backup, loss))] : []
     for (const flaw of flaws) complain(flaw)
     const shortfall = left && !thrown ? await copyAndReview(file, environment, own, stores) : undefined
     const isEverywhere = !shortfall && stores.others.length === copyNames({ file }).length
@@ -166,18 +169,19 @@ const lost = (complain: Watching['complain'], error: unknown): undefined => {
   return undefined
 }
 
-/** Undefined if the store does not answer: the run itself has said that the backup exists. */
+/** Empty if the store does not answer: the run itself has said that the backup exists. */
 async function assessOwn(
   { file, environment }: Watching,
   run: string,
   store: string,
-): Promise<AssessedBackup | undefined> {
-  try {
-    const entry = await withWorldOf(file, async world => (await catalogOf(inStore(world, store))).get(run), environment)
-    return entry?.is === 'whole' ? entry : undefined
-  } catch {
-    return undefined
+): Promise<{ readonly own?: AssessedBackup; readonly losses?: readonly Loss[] }> {
+  const assess = async (world: World) => {
+    const catalog = await catalogOf(inStore(world, store))
+    const own = await catalog.get(run)
+    if (own?.is !== 'whole') return {}
+    return { own, losses: await findLossesBefore(catalog, own, file.checks.limits).catch(() => []) }
   }
+  return withWorldOf(file, assess, environment).catch(() => ({}))
 }
 
 /** Adds the age of the newest good backup, for readers on another machine. */

@@ -1,0 +1,64 @@
+// Decides whether ZooKeeper has lost much since a backup, as one that came back empty has.
+import { hex } from '../formats/zookeeper/damage.ts'
+import type { AssessedBackup } from '../store/catalog.ts'
+import { zxidIn } from '../store/order.ts'
+import { isFarFewer, znodesIn } from '../store/shrunk.ts'
+import { serverState } from '../survey/zookeeper-server.ts'
+import { masterNames, type World } from '../world/world.ts'
+import type { ServerState } from '../zookeeper/session/four-letter.ts'
+import { type Found, sayMoment } from './causes/cause.ts'
+
+export const znodesLostId = 'znodes-lost'
+
+export interface TreeSize {
+  readonly znodes?: number | undefined
+  /** `0x…` */
+  readonly zxid?: string | undefined
+}
+
+interface BackedUpTree extends TreeSize {
+  readonly backup: string
+  readonly finished: string
+}
+
+export function backedUpTree({ backup, finished, manifest }: AssessedBackup): BackedUpTree {
+  const zxid = zxidIn(manifest)
+  return { backup, finished, znodes: znodesIn(manifest), zxid: zxid === undefined ? undefined : hex(zxid) }
+}
+
+/** Of the server with most znodes: one that has lost data alone is a member that disagrees. */
+export function largestTree(servers: readonly ServerState[]): TreeSize {
+  const [largest] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
+  return largest ? { znodes: largest.znodes, zxid: hex(largest.zxid) } : {}
+}
+
+/** Servers that don't answer are left out. */
+export async function readLiveTree(world: World): Promise<TreeSize> {
+  const answers = await Promise.allSettled(masterNames(world).map(name => serverState(world, name)))
+  return largestTree(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
+}
+
+/** Our own limits. Tasks and sessions come and go, but not so many. */
+const manyZnodes = { share: 0.3, least: 100 }
+
+/** A small tree can't lose many znodes. There the zxid tells: it only grows, also across a restore. */
+export function describeZnodeLoss(live: TreeSize, then: BackedUpTree | null | undefined): readonly Found[] {
+  if (live.znodes === undefined || then?.znodes === undefined) return []
+  const hasLostMany = then.znodes - live.znodes >= Math.max(manyZnodes.least, then.znodes * manyZnodes.share)
+  const isZxidLower = live.zxid !== undefined && then.zxid !== undefined && BigInt(live.zxid) < BigInt(then.zxid)
+  if (!hasLostMany && !(isZxidLower && isFarFewer(live.znodes, then.znodes))) return []
+  const counts = `ZooKeeper has ${live.znodes} znodes; at ${sayMoment(then.finished)} it had ${then.znodes}.`
+  const zxids = ` Its zxid is lower than in backup ${then.backup} (${live.zxid}, was ${then.zxid}): it may have come back empty.`
+  return [
+    {
+      says: isZxidLower ? counts + zxids : counts,
+      next: [
+        `see what is missing:  dcosctl backup diff ${then.backup}`,
+        ...(isZxidLower
+          ? [`see what a restore would do:  dcosctl restore ${then.backup} --only zookeeper --plan`]
+          : []),
+        'or, if that is meant, take a backup:  dcosctl backup',
+      ],
+    },
+  ]
+}
