@@ -75,7 +75,7 @@ export const asCauses = (id: string, found: readonly Found[]): readonly Cause[] 
   found.map(({ says, next }) => ({ id, nodes: [], says: asSentence(says), next, explains: [] }))
 
 /** Names of nodes keep their case. */
-export const asSentence = (text: string): string =>
+const asSentence = (text: string): string =>
   text
     .replace(/^(the|no|none|nothing)\b/, word => word.charAt(0).toUpperCase() + word.slice(1))
     .replace(/(?<![.?])$/, '.')

@@ -2866,6 +2866,7 @@ status:
   .backup.last.value.newest.limits: array
   .backup.last.value.newest.limits[]: string
   .backup.last.value.newest.znodes: number
+  .backup.last.value.newest.zxid: string
   .backup.last.value.passedOver: array
   .backup.last.value.passedOver[]: object
   .backup.last.value.passedOver[].backup: string
@@ -2898,6 +2899,7 @@ status:
   .backup.value.newest.limits: array
   .backup.value.newest.limits[]: string
   .backup.value.newest.znodes: number
+  .backup.value.newest.zxid: string
   .backup.value.passedOver: array
   .backup.value.passedOverCount: number
   .backup.value.passedOver[]: object
