@@ -70,9 +70,12 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
     const { locateBackup } = await import('../../src/backup/locate-backup.ts')
     const { text, json, ending } = await withWorld(flags, async world => {
       const found = args.backup === undefined ? undefined : await locateBackup(world, args.backup, flags.store)
+      if (!found) return verifyStores(world, args.backup, flags)
+      const report = await verifyStores(world, found.backup, { ...flags, store: found.store })
+      if (!found.isMainDown || report.ending) return report
       // A store that can't be verified is a failure, also if another one has the backup.
-      if (!found || found.isMainDown) return verifyStores(world, args.backup, flags)
-      return verifyStores(world, found.backup, { ...flags, store: found.store })
+      this.answer(report.text)
+      return verifyStores(world, found.backup, { ...flags, store: 'main' })
     })
     this.answer(text)
     if (ending) this.showFailure(ending)

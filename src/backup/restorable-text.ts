@@ -48,9 +48,9 @@ function limitOf(verdict: Restorable): readonly [string] | undefined {
   }
 }
 
-export function sayRestorable({ restores, damaged }: Assessment): readonly string[] {
+export function sayRestorable({ restores, problem }: Assessment): readonly string[] {
   const limits = sayLimits(restores)
-  if (damaged.length > 0 || restores.every(({ can }) => can === 'no' || can === 'absent')) return limits
+  if (problem?.kind === 'damaged' || restores.every(({ can }) => can === 'no' || can === 'absent')) return limits
   return limits.length === 0
     ? ['Everything in it can be restored now.']
     : [...limits, 'Everything else in it can be restored.']

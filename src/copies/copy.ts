@@ -11,10 +11,11 @@ import type { AssessedBackup, Backups } from '../store/catalog.ts'
 import { copyBackup } from '../store/copy-backup.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { oldestFirst } from '../store/order.ts'
-import { wasRemoved } from '../store/removed.ts'
+import { clearRemoval, wasRemoved } from '../store/removed.ts'
 import { copyRestored } from '../store/restored.ts'
 import { StoreError } from '../store/store.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
+import { recordDamage } from '../verify/record-damage.ts'
 import { adviceFor, copyNames, inStore, storeNameOf, storeNames } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { describeLosses, findLostBackup, forgetLoss, recordWritten } from './lost.ts'
@@ -166,7 +167,7 @@ async function fill(
         backup,
         status: 'failed',
         why: `the one that is there is ${inTheWay.get(backup)}`,
-        remedy: `remove it:  dcosctl backup remove ${backup} --store ${to} --reason '…'`,
+        remedy: `replace it:  dcosctl backup remove ${backup} --store ${to} --reason '…' && dcosctl backup copy --from ${from}`,
       }),
     )
   const free = missing.filter(({ backup }) => !inTheWay.has(backup))
@@ -201,12 +202,18 @@ async function copyInTurn(
     try {
       const stores = { from: await inStore(world, from).store(), to: await inStore(world, to).store() }
       await copyBackup({ ...stores, cluster: world.file.cluster, trusted: await world.signing.trusted() }, manifest)
+      await clearRemoval(stores.to, world.file.cluster.name, backup)
       results.push({ to, backup, status: 'copied' })
     } catch (error) {
       const isOfThisBackup = error instanceof StoreError && ['damaged', 'not-found', 'archived'].includes(error.trouble)
       const look = isOfThisBackup ? adviceFor(from, `see what is wrong:  dcosctl backup verify ${backup}`) : undefined
       results.push({ ...failedCopy(to, error, look), backup })
       if (!isOfThisBackup) break
+      // The failure is reported, whether or not it can be recorded.
+      await inStore(world, from)
+        .store()
+        .then(store => recordDamage(world, store, backup))
+        .catch(() => undefined)
     }
   }
   line.close()

@@ -3,11 +3,15 @@
 import { assessmentJson, backupTable } from '../backup/report.ts'
 import { versionsOfMasters } from '../backup/versions-of-masters.ts'
 import { because } from '../base/errors.ts'
+import { mapParallel } from '../base/parallel.ts'
 import { listSome } from '../cluster/list-some.ts'
 import { mainStore } from '../config/schema.ts'
 import { points, textColumns, wrap } from '../plan/wrap.ts'
 import { assessBackup } from '../store/assessment.ts'
+import { requestsAtOnce } from '../store/backups.ts'
+import type { Backups } from '../store/catalog.ts'
 import { findDeletedBackupsHint } from '../store/deleted-backups.ts'
+import { wasRemoved } from '../store/removed.ts'
 import { adviceFor, copyNames, inStore, withOtherStores } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { backupsInStore, rulesForCopies } from './copy.ts'
@@ -19,6 +23,8 @@ type CopyState =
       readonly backups: number
       readonly missing: readonly string[]
       readonly onlyThere: readonly string[]
+      /** Those of them that somebody has removed from the main store. */
+      readonly removed: readonly string[]
     }
   | { readonly name: string; readonly unknown: string }
 
@@ -35,12 +41,19 @@ export async function backupList(world: World, only: string | undefined) {
   ])
   const now = new Date()
   const backups = { ...listed, assessed: listed.assessed.map(one => assessBackup(one, { running })) }
-  const copies = others.map(({ name, found }): CopyState => {
-    if (typeof found === 'string') return { name, unknown: found }
-    const missing = missingBackups(backups, found, rulesForCopies(world), now).map(({ backup }) => backup)
-    const onlyThere = missingBackups(found, backups, rulesForCopies(world), now).map(({ backup }) => backup)
-    return { name, backups: found.assessed.length, missing, onlyThere }
-  })
+  const namesMissing = (from: Backups, to: Backups) =>
+    missingBackups(from, to, rulesForCopies(world), now).map(({ backup }) => backup)
+  const copies = await Promise.all(
+    others.map(async ({ name, found }): Promise<CopyState> => {
+      if (typeof found === 'string') return { name, unknown: found }
+      const onlyThere = namesMissing(found, backups)
+      const isRemoved = await mapParallel(onlyThere, requestsAtOnce, one =>
+        wasRemoved(store, world.file.cluster.name, one),
+      )
+      const removed = onlyThere.filter((_, at) => isRemoved[at])
+      return { name, backups: found.assessed.length, missing: namesMissing(backups, found), onlyThere, removed }
+    }),
+  )
   const { assessed, archived, foreign, leftovers } = backups
   const json = {
     store: store.where,
@@ -66,7 +79,7 @@ export async function backupList(world: World, only: string | undefined) {
 function sayCopy(copy: CopyState): readonly string[] {
   const lines = (text: string) => wrap(text, textColumns, '  ')
   if ('unknown' in copy) return lines(`Store ${copy.name} can't be read: ${copy.unknown}`)
-  const { name, backups, missing, onlyThere } = copy
+  const { name, backups, missing, onlyThere, removed } = copy
   const lacks = (store: string, names: readonly string[], flags: string) =>
     names.length === 0
       ? []
@@ -77,6 +90,11 @@ function sayCopy(copy: CopyState): readonly string[] {
   return [
     `Backups in store ${name}: ${backups}`,
     ...lacks(name, missing, ''),
-    ...lacks(mainStore, onlyThere, ` --from ${name}`),
+    ...lacks(
+      mainStore,
+      onlyThere.filter(backup => !removed.includes(backup)),
+      ` --from ${name}`,
+    ),
+    ...(removed.length > 0 ? lines(`Removed from ${mainStore}, but still in ${name}: ${listSome(removed)}`) : []),
   ]
 }

@@ -9,6 +9,7 @@ import { shrinking } from '../store/shrunk.ts'
 import { type Store, StoreError } from '../store/store.ts'
 import { readStoreClock } from '../store/store-clock.ts'
 import { damagedAmong } from '../store/verify-backup.ts'
+import { recordDamage } from '../verify/record-damage.ts'
 import type { World } from '../world/world.ts'
 import { decideRetention, type PruneRules } from './decide.ts'
 
@@ -85,14 +86,6 @@ async function readBack(world: World, store: Store, { backup, manifest }: Assess
     if (!(error instanceof StoreError) || ['unreachable', 'busy', 'no-such-place'].includes(error.trouble)) throw error
     return { is: 'unreadable', why: because(error) }
   }
-}
-
-/** So that every other command knows. An unsigned record would only replace a signed one. */
-async function recordDamage(world: World, store: Store, backup: string): Promise<void> {
-  if ((await world.signing.ownKey()).is !== 'usable') return
-  const { verifyOne } = await import('../verify/verify-one.ts')
-  const asked = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }
-  await verifyOne(world, store, backup, { ...asked, level: 'stored' }, () => {})
 }
 
 /** The backups that this prune has found damaged, or could not read. */

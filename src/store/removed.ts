@@ -1,7 +1,7 @@
 // Records in a store that somebody removed a backup on purpose, so that no host misses it or copies it back.
 import { ifThere } from '../base/errors.ts'
 import { gathered, once } from './bytes.ts'
-import { isArchived, isNotFound, type Store } from './store.ts'
+import { isArchived, isNotFound, type Store, StoreError } from './store.ts'
 
 const removedKey = (cluster: string, backup: string): string => `${cluster}/removed/${backup}.json`
 
@@ -9,6 +9,12 @@ const removedKey = (cluster: string, backup: string): string => `${cluster}/remo
 export async function recordRemoval(store: Store, cluster: string, backup: string): Promise<void> {
   const record = { format: 'dcosctl-removed', version: 1, backup, at: new Date().toISOString() }
   await store.put(removedKey(cluster, backup), once(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)))
+}
+
+/** It is back. A key that may not delete leaves the record. @throws StoreError */
+export async function clearRemoval(store: Store, cluster: string, backup: string): Promise<void> {
+  const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
+  if (await wasRemoved(store, cluster, backup)) await ifThere(store.delete([removedKey(cluster, backup)]), isDenied)
 }
 
 /** @throws StoreError */

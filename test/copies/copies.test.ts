@@ -10,6 +10,7 @@ import { backupList } from '../../src/copies/list.ts'
 import { pruneStores } from '../../src/schedule/nightly/prune.ts'
 import { once } from '../../src/store/bytes.ts'
 import { copyBackup } from '../../src/store/copy-backup.ts'
+import { recordRemoval, wasRemoved } from '../../src/store/removed.ts'
 import type { Store } from '../../src/store/store.ts'
 import { verifyStores } from '../../src/verify/verify-backups.ts'
 import { fakeWorld } from '../fake-world.ts'
@@ -59,12 +60,13 @@ test('neither expired backups nor unsigned ones are copied', async () => {
 })
 
 test('damage does not spread, and does not hold up other backups', async () => {
-  const { main, offsite, copy, names } = await twoStores()
+  const { main, offsite, world, copy, names } = await twoStores()
   damage(main, third)
 
   expect((await copy()).ending).toMatchObject({ exitCode: 4, message: expect.stringContaining('is damaged') })
   expect(await names(offsite)).toEqual([first, second])
   expect(await keys(offsite, `orchard/${third}`)).toEqual([])
+  expect((await backupList(world, undefined)).json.damaged).toMatchObject([{ backup: third }])
 })
 
 test('verify finds a damaged copy, and advice leaves the good one alone', async () => {
@@ -176,4 +178,27 @@ test.for([
   const { file } = fakeWorld({ file: { store: { directory: '/srv/backups' }, encryption: 'none', copies } }).world
 
   expect(brokenRules(file)).toMatchObject([{ says: expect.stringContaining(says) }])
+})
+
+test('a backup that was removed on purpose is no gap in the list, until it is copied back', async () => {
+  const { main, world, copy } = await twoStores()
+  await copy()
+  await main.delete(await keys(main, `orchard/${third}/`))
+  await recordRemoval(main, 'orchard', third)
+
+  const { text } = await backupList(world, undefined)
+  expect(text).toContain(`Removed from main, but still in offsite: ${third}`)
+  expect(text).not.toContain('fill the gap')
+  await copy({ from: 'offsite' })
+  expect(await wasRemoved(main, 'orchard', third)).toBe(false)
+})
+
+test('the advice for a damaged original names the store that has it intact', async () => {
+  const { main, copy } = await twoStores()
+  await copy()
+  rmSync(join(main.where, 'orchard', third, 'mesos/state.json.zst'))
+
+  expect((await copy({ from: undefined })).ending?.next[0]).toMatch(
+    /--store main .* && dcosctl backup copy --from offsite$/,
+  )
 })

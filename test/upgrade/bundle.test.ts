@@ -328,7 +328,9 @@ describe('serving', needs, () => {
     const { host, scriptUrl, script, exchange } = await prepared()
     host.node('m1').script = script
     const usual = await planUpgrade(host.world, { scriptUrl }, 'ops')
-    const stages = usual.stages.map(each => ({ ...each, parts: each.parts.filter(({ id }) => id !== 'after/protect') }))
+    const stages = usual.stages
+      .filter(({ id }) => id !== 'backup-2')
+      .map(each => ({ ...each, parts: each.parts.filter(({ id }) => id !== 'after/protect') }))
     const again = (plan: DcosPlan) =>
       planAgain(host.world, { path: 'plan.json', plan, madeFrom: [{ command: 'upgrade', scriptUrl }] })
 

@@ -1347,6 +1347,8 @@ backup list:
   .copies[].name: string
   .copies[].onlyThere: array
   .copies[].onlyThere[]: string
+  .copies[].removed: array
+  .copies[].removed[]: string
   .copies[].unknown: string
   .damaged: array
   .damaged[]: object
