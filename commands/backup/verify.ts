@@ -72,10 +72,11 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
       const found = args.backup === undefined ? undefined : await locateBackup(world, args.backup, flags.store)
       if (!found) return verifyStores(world, args.backup, flags)
       const report = await verifyStores(world, found.backup, { ...flags, store: found.store })
-      if (!found.isMainDown || report.ending) return report
+      if (!found.isMainDown) return report
       // A store that can't be verified is a failure, also if another one has the backup.
       this.answer(report.text)
-      return verifyStores(world, found.backup, { ...flags, store: 'main' })
+      if (report.ending) this.showFailure(report.ending)
+      return verifyStores(world, args.backup, { ...flags, store: 'main' })
     })
     this.answer(text)
     if (ending) this.showFailure(ending)

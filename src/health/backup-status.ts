@@ -12,7 +12,7 @@ import { findEarlier, findNewestGood } from '../store/newest-good.ts'
 import { figuresIn, findLosses, shrinking } from '../store/shrunk.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
-import { backedUpTree } from './znodes-lost.ts'
+import { backedUpTree } from './tree-size.ts'
 
 export interface BackupStatus {
   readonly newest: {

@@ -8,7 +8,8 @@ import type { Found } from './causes/cause.ts'
 import { asCauses } from './causes/diagnose.ts'
 import { backupLost, describeSchedule, scheduleBroken } from './causes/upkeep.ts'
 import type { Cause } from './cluster-status.ts'
-import { backedUpTree, describeZnodeLoss, readLiveTree, znodesLostId } from './znodes-lost.ts'
+import { backedUpTree } from './tree-size.ts'
+import { describeZnodeLoss, readLiveTree, znodesLostId } from './znodes-lost.ts'
 
 /** They are no reason for an exit code: the cluster is healthy. */
 export async function findSilentFailures(world: World): Promise<readonly Cause[]> {

@@ -1,30 +1,13 @@
 // Decides whether ZooKeeper has lost much since a backup, as one that came back empty has.
 import { hex } from '../formats/zookeeper/damage.ts'
-import type { AssessedBackup } from '../store/catalog.ts'
-import { zxidIn } from '../store/order.ts'
-import { isFarFewer, znodesIn } from '../store/shrunk.ts'
+import { isFarFewer } from '../store/shrunk.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
 import { masterNames, type World } from '../world/world.ts'
 import type { ServerState } from '../zookeeper/session/four-letter.ts'
 import { type Found, sayMoment } from './causes/cause.ts'
+import type { BackedUpTree, TreeSize } from './tree-size.ts'
 
 export const znodesLostId = 'znodes-lost'
-
-export interface TreeSize {
-  readonly znodes?: number | undefined
-  /** `0x…` */
-  readonly zxid?: string | undefined
-}
-
-interface BackedUpTree extends TreeSize {
-  readonly backup: string
-  readonly finished: string
-}
-
-export function backedUpTree({ backup, finished, manifest }: AssessedBackup): BackedUpTree {
-  const zxid = zxidIn(manifest)
-  return { backup, finished, znodes: znodesIn(manifest), zxid: zxid === undefined ? undefined : hex(zxid) }
-}
 
 /** Of the server with most znodes: one that has lost data alone is a member that disagrees. */
 export function largestTree(servers: readonly ServerState[]): TreeSize {

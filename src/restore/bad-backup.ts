@@ -6,7 +6,7 @@ import type { MadeFrom } from '../plan/types.ts'
 import { notes } from '../plan/words.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { assessBackup, formatDamagedObject, mayRestore, restorableFrom } from '../store/assessment.ts'
-import { findLossesBefore, formatLoss } from '../store/losses-before.ts'
+import { findLossesBefore, formatShrinking } from '../store/losses-before.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { WrongIdentity } from '../store/open-object.ts'
 import { lacksMajority, objectsFor } from '../store/restorable.ts'
@@ -62,7 +62,7 @@ export async function requireRestorable(world: World, asked: Asked, backup: Mani
     error => error instanceof StoreError,
   )
   return notes(
-    ...(losses ?? []).map(loss => formatLoss(backup.backup, loss)),
+    ...(losses ?? []).map(loss => formatShrinking(backup.backup, loss)),
     entry.problem?.kind === 'damaged' && `The backup is damaged: ${entry.problem.why}.`,
     entry.misdated !== undefined && 'The time in the name of the backup is wrong: see  dcosctl backup list',
     (what === 'zookeeper' || what === 'path') &&

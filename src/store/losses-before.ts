@@ -13,5 +13,5 @@ export async function findLossesBefore(
   return findLosses(backup.manifest, earlier, limits[shrinking.id])
 }
 
-export const formatLoss = (backup: string, { before, says }: Loss): string =>
+export const formatShrinking = (backup: string, { before, says }: Loss): string =>
   `Backup ${backup} is far smaller than an earlier one: it has ${says}. See what is missing:  dcosctl backup diff ${before} ${backup}`

@@ -100,7 +100,10 @@ test('`latest` is the newer backup in the other store, while the main one is dow
   const { type, putBack } = await afterFailover()
   const uses = { status: 0, stderr: expect.stringContaining(`Using ${nameOn(21)} from store offsite`) }
   expect(type('backup show latest')).toMatchObject(uses)
-  expect(type('backup verify latest').status).toBe(10)
+  expect(type('backup verify latest --level stored')).toMatchObject({
+    status: 10,
+    stdout: expect.stringContaining('is intact'),
+  })
   putBack()
 
   for (const line of ['backup show', `backup show ${nameOn(21)}`, 'backup verify latest'])

@@ -7,7 +7,8 @@ import { incompleteLogs, repairLogs, restorableLogs } from '../../store/restorab
 import { findLosses, shrinking } from '../../store/shrunk.ts'
 import { valuesOf } from '../answers.ts'
 import type { Finding, HealthCheck } from '../health-check.ts'
-import { backedUpTree, describeZnodeLoss, largestTree, znodesLostId } from '../znodes-lost.ts'
+import { backedUpTree } from '../tree-size.ts'
+import { describeZnodeLoss, largestTree, znodesLostId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
 

@@ -14,7 +14,7 @@ import { sayBytes } from '../../output/bytes.ts'
 import type { RunResult } from '../../runs/drive.ts'
 import { runError, stoppedAfterBackup } from '../../runs/outcome.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
-import { findLossesBefore, formatLoss } from '../../store/losses-before.ts'
+import { findLossesBefore, formatShrinking } from '../../store/losses-before.ts'
 import type { Loss } from '../../store/shrunk.ts'
 import { catalogOf } from '../../survey/newest-backup.ts'
 import { copyNames, inStore, storeNames } from '../../world/stores.ts'
@@ -94,7 +94,7 @@ export async function withNotifications(
     const { own, losses = [] } = left && !thrown ? await assessOwn(watching, left.run, stores.used) : {}
     // Without a usable key it is unsigned, and the run has warned of that.
     const taken = own && (!own.problem || own.problem.kind === 'untrusted') ? goodOf(own) : undefined
-    const flaws = own ? [...sayFlaws(own.manifest), ...losses.map(loss => formatLoss(own.backup, loss))] : []
+    const flaws = own ? [...sayFlaws(own.manifest), ...losses.map(loss => formatShrinking(own.backup, loss))] : []
     for (const flaw of flaws) complain(flaw)
     const shortfall = left && !thrown ? await copyAndReview(file, environment, own, stores) : undefined
     const isEverywhere = !shortfall && stores.others.length === copyNames({ file }).length
