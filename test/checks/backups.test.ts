@@ -73,7 +73,7 @@ describe('backup-fresh', () => {
 
     expect(await ask()).toMatchObject({
       well: false,
-      saw: expect.stringContaining(`no backup that counts; ${backup}: damaged: `),
+      saw: expect.stringContaining(`no backup that counts; ${backup}: its manifest is damaged: `),
     })
   })
 

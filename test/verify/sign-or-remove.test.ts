@@ -42,5 +42,9 @@ test('a backup from before there were signatures is verified, signed, and remove
     stderr: expect.stringContaining('this needs your confirmation'),
   })
   expect(await dcosctl(...remove, '--confirm', 'orchard')).toMatchObject({ exit: 0 })
-  expect(readdirSync(directory)).toEqual([])
+  expect(readdirSync(directory, { recursive: true }).toSorted()).toEqual([
+    'orchard',
+    'orchard/removed',
+    `orchard/removed/${backup}.json`,
+  ])
 })
