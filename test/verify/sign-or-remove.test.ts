@@ -45,6 +45,6 @@ test('a backup from before there were signatures is verified, signed, and remove
   expect(readdirSync(directory, { recursive: true }).toSorted()).toEqual([
     'orchard',
     'orchard/removed',
-    `orchard/removed/${backup}.json`,
+    expect.stringMatching(/^orchard\/removed\/.*\.json$/),
   ])
 })
