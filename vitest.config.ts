@@ -1,5 +1,5 @@
 // Two projects. `unit` needs little but Node, `lab` needs root (test/lab/README.md).
-// A file says `@module-tag slow` if it takes more than a second, and `@module-tag soak` if only `npm run soak` runs it.
+// A file says `@module-tag slow` if it takes more than a second. CI leaves out those tagged `extended` or `endurance`.
 import { defineConfig } from 'vitest/config'
 import { hangLimitMs } from './test/hang-limit.ts'
 
@@ -7,7 +7,8 @@ export default defineConfig({
   test: {
     tags: [
       { name: 'slow', description: 'Starts servers or other processes, or tries very many cases.' },
-      { name: 'soak', description: 'Needs a lab of its own, or tries every case. Run by `npm run soak`.' },
+      { name: 'extended', description: 'Needs a lab of its own, or tries every case. Run by `npm run test:extended`.' },
+      { name: 'endurance', description: 'Meant to take hours. Run by `npm run test:endurance`.' },
       { name: 'long', description: 'One test may take an hour.', timeout: 3_600_000 },
     ],
     projects: [

@@ -53,12 +53,12 @@ test('where everything can run, a skipped test is a failure', () => {
   })
 })
 
-test('tests that only the soak runs are not counted as skipped', () => {
-  const paths = [reportOf([one('a', 'passed'), { ...one('b', 'skipped'), tags: ['soak', 'slow'] }])]
+test('tests of the extended suite are not counted as skipped', () => {
+  const paths = [reportOf([one('a', 'passed'), { ...one('b', 'skipped'), tags: ['extended', 'slow'] }])]
 
   expect(summaryOf(paths, { runsEverything: true })).toEqual({
     good: true,
-    lines: ['1 more run with: npm run soak', '1 passed, 0 failed, 0 skipped'],
+    lines: ['1 more run with: npm run test:extended, test:endurance', '1 passed, 0 failed, 0 skipped'],
   })
 })
 

@@ -28,21 +28,30 @@ interface Summary {
   readonly good: boolean
 }
 
-interface Machine {
+interface SummaryOptions {
   /** A skipped test is a failure: it would be one that nobody ever runs. */
   readonly runsEverything: boolean
   /** That also holds for tests of the programs that only .ci/run installs. */
   readonly withOptional?: boolean
+  /** The reports are of the extended suite, so its tests were not left out on purpose. */
+  readonly isExtended?: boolean
+  /** Reports of runs in which vitest did not exit with 0. After an unhandled error, a report can still say `success`. */
+  readonly failedRuns?: readonly string[]
 }
 
-export function summaryOf(paths: readonly string[], { runsEverything, withOptional }: Machine): Summary {
+export function summaryOf(paths: readonly string[], options: SummaryOptions): Summary {
+  const { runsEverything, withOptional, isExtended, failedRuns = [] } = options
   const missing = paths.filter(path => !existsSync(path)).map(path => `no report was written: ${path}`)
   const reports = paths
     .filter(path => existsSync(path))
-    .map(path => report.parse(JSON.parse(readFileSync(path, 'utf8'))))
+    .map(path => {
+      const { success, testResults } = report.parse(JSON.parse(readFileSync(path, 'utf8')))
+      return { success: success && !failedRuns.includes(path), testResults }
+    })
   const all = reports.flatMap(({ testResults }) => testResults.flatMap(({ assertionResults }) => assertionResults))
-  // Left out by choice, on every machine: `npm run soak` runs them.
-  const tests = all.filter(({ status, tags }) => status !== 'skipped' || !tags?.includes('soak'))
+  // Left out by choice, on every machine: they have scripts of their own.
+  const leftOutTags = isExtended ? [] : ['extended', 'endurance']
+  const tests = all.filter(({ status, tags }) => status !== 'skipped' || !tags?.some(tag => leftOutTags.includes(tag)))
   const passed = tests.filter(({ status }) => status === 'passed')
   const skipped = tests.filter(({ status }) => status !== 'passed' && status !== 'failed')
   const failures = [...missing, ...reports.flatMap(failuresIn)]
@@ -57,7 +66,9 @@ export function summaryOf(paths: readonly string[], { runsEverything, withOption
     lines: [
       ...failures.map(name => `failed: ${name}`),
       ...[...reasons].map(([reason, { length }]) => `skipped ${length}: ${reason}`),
-      ...(all.length > tests.length ? [`${all.length - tests.length} more run with: npm run soak`] : []),
+      ...(all.length > tests.length
+        ? [`${all.length - tests.length} more run with: npm run test:extended, test:endurance`]
+        : []),
       `${passed.length} passed, ${failures.length} failed, ${skipped.length} skipped`,
     ],
   }

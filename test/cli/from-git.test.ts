@@ -1,5 +1,5 @@
 // npm installs dcosctl from a git URL, or says how. Needs the registry.
-// @module-tag soak
+// @module-tag extended
 import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Files as people write them, deployed on real hosts. Each test goes on where the one before it left the cluster.
 
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

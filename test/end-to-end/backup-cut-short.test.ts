@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Backups that don't come to their end: killed, without their store, without a disk for the journal, beside an upgrade. Nothing half is ever visible.
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'

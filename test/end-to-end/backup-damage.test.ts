@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // What `backup verify` says of a backup to which something happened: every object that is not as it was written is named, with exit 3.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

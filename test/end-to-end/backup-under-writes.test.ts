@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Backups of a cluster that is being written to, into S3 and into a directory: complete, true, and readable without dcosctl.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

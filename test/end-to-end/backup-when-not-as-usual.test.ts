@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Backups when things are not as usual: two who claim the masters' disks, a service stopped for its copy, dcosctl killed meanwhile, no quorum.
 import { mkdir, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

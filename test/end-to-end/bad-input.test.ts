@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Bad input of every kind, on real hosts: each ends with what happened, the state of things and the right exit code, and changes nothing.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

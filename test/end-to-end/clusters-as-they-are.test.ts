@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A cluster that is not set up like the lab's others: work directories and role files of its own, an agent that somebody gave up, no check runner.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

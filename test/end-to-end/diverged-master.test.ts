@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // ZooKeeper on one master of DC/OS has silently lost data. Told in order.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

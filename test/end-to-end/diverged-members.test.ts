@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // A member of a real ensemble has silently lost data: it is found, is no source of backups, and is cured. Told in order.
 import { readFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // From the first command to the end of an upgrade, on hosts that all are like CentOS 7.
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

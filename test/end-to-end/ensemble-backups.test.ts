@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // The daily commands on an ensemble, told in order.
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // Whole restores of an ensemble that go wrong: dcosctl is killed, the servers are down, a machine is another one.
 import { readFileSync, writeFileSync } from 'node:fs'

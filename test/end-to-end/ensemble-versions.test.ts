@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Every version and layout of ZooKeeper is backed up under load and restored. The client's own record is the truth.
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

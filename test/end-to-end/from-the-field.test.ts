@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // What operators have reported in public: aliases, NAT and bastions, a wrong detect_ip, services that don't start.
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Clusters that were hardened: sshd forwards nothing, and Exhibitor wants a certificate or a password. All works as without it.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

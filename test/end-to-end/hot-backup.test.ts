@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // Twenty hot backups, one after the other, of an ensemble that is asked for 1,000 writes a second: each claim is replayed, compared with
 // what the writer knows, and with a real ZooKeeper that was started from the files. Nothing is written while they are compared.
@@ -22,7 +22,7 @@ import { at, rateBetween, type Writing, writeToZookeeper } from './writing-to-zo
 const why = labUnavailable({ s3: false })
 const title = 'twenty backups under 1,000 writes a second'
 /** Fewer for a first look. */
-const times = Number(process.env.SOAK_TIMES ?? 20)
+const times = Number(process.env.HOT_BACKUPS ?? 20)
 
 const content = z.object({
   exactAt: z.string(),
@@ -54,7 +54,7 @@ describe(title, unless(why), () => {
   let writing: Writing
 
   beforeAll(async () => {
-    root = await mkdtemp(join(tmpdir(), 'dcosctl-soak-'))
+    root = await mkdtemp(join(tmpdir(), 'dcosctl-hot-'))
     lab = await labUp({ dir: join(root, 'lab'), masters: 3, agents: 1, s3: false })
     store = join(root, 'store', lab.description.clusterName)
     await mkdir(join(root, 'store'))

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A real ZooKeeper comes back empty: whoever looks first is told, and the backup that is named brings the data back.
 import { expect, onTestFinished, test } from 'vitest'
 import { startEnsemble } from '../lab/ensemble/ensemble.ts'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Every terminal session in the manual, typed on one cluster from the first look to the upgrade. `npm run manual` updates the pages.
 import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Standbys whose copy of the registry is outdated or has holes, though they vote and Mesos calls them recovered: what a backup takes then.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

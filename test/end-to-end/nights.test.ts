@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Nights without anybody watching, on real hosts: a real cron daemon and a real systemd timer start dcosctl, in their environments; a good
 // night is silent, a bad one is told by mail, ping, webhook and metrics; what was scheduled can be taken away.
 import {

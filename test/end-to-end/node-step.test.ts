@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Steps and bring-back timers on a real host with real systemd, real sudo and real reboots, through lines that are cut.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

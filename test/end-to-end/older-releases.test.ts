@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Upgrades of older releases: from before the check runner, and past a broken release.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // Nights on call in which a wrong suggestion would cost data. Backups are in S3. See `spendNight`.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // Nights around an upgrade, each on a fresh cluster: solved by typing only what dcosctl suggests. See `spendNight`.
 import { mkdtempSync, rmSync } from 'node:fs'

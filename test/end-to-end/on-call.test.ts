@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // Nights on call: each incident is solved by typing only what dcosctl suggests, from `dcosctl status` on. See `spendNight`.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // The README's quick start, typed on a terminal: the backup opens with the new key, also with the real age.
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'

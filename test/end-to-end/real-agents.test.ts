@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Agents of real Mesos, whose tasks are processes: drained, rebooted, and lost for good.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

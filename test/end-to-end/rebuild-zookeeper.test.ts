@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // ZooKeeper is broken on one master: `check` says what to type, and that repairs it. Told in order.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

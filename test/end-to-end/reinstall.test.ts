@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Nodes with wiped disks and broken packages come back with `node reinstall`. Told in order.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

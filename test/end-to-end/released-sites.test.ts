@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Today's dcosctl finishes what a release began on a bootstrap host, on an agent and on an ensemble.
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

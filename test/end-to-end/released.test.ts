@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A released dcosctl begins, and is killed; today's is installed over it and finishes. Its saved plans run, and its commands are asked again.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Restarts on real hosts: while dcosctl is killed, that Mesos would not accept, and that lose an agent.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

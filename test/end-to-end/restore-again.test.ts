@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A whole restore ends the session that holds its own lock. Whether the run has noticed that by its end is a race.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'

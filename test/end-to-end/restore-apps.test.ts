@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Apps and jobs given back from a backup on real hosts, told in order: each test goes on where the one before it left the cluster.
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // ZooKeeper is restored without dcosctl: the lines of the manual are run as they stand there, by ssh, tar, zstd, jq and sha256sum alone.
 import { chmod, cp, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

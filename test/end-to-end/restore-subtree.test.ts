@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A subtree of ZooKeeper is lost and brought back through the CLI, over ssh, from both kinds of backup: shown first, killed on the way, gone on with, and put elsewhere.
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

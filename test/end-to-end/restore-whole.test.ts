@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // One cluster whose ZooKeeper and replicated logs are restored on real hosts, told in order: each test goes on where the one before it left the cluster.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A directory, and a bucket with a key of its own: each test goes on where the one before it left them.
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,8 @@
-// @module-tag soak
+// @module-tag extended
 // What one master and two agents are enough for, with a kill on the way: agents are drained, what a removed framework left and what fills disks is deleted.
-
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { z } from 'zod'
 import { reservedFor } from '../frameworks/reserved.ts'
@@ -23,17 +25,19 @@ const listed = z.object({
 const nodeNames = ['m1', 'a1', 'a2']
 
 describe('on a small cluster', unless(labUnavailable({ s3: false })), () => {
+  const folder = mkdtempSync(join(tmpdir(), 'dcosctl-small-'))
   let lab: Lab
   let operator: Operator
 
   beforeAll(async () => {
-    lab = await labUp({ masters: 1, agents: 2, s3: false, reuse: true })
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 2, s3: false })
     operator = operatorOf(lab)
     await untilWell(operator)
   })
   afterAll(async () => {
     await operator?.close()
     await lab?.down()
+    rmSync(folder, { recursive: true, force: true })
   })
 
   /** As the scheduler of Kafka would have: reservations, a volume and znodes. */

@@ -1,6 +1,6 @@
-// @module-tag soak
+// @module-tag endurance
 // @module-tag long
-// A long turmoil, five minutes at a time on fresh disks. `SOAK_SEED` repeats one, `SOAK_SECONDS` sets how long it takes in all.
+// A long turmoil, five minutes at a time on fresh disks. `TURMOIL_SEED` repeats one, `TURMOIL_SECONDS` sets how long it takes in all.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,8 +10,8 @@ import { unless } from '../needs.ts'
 import { turmoilOn } from '../turmoil/story.ts'
 
 const round = 300
-const rounds = Math.ceil(Number(process.env.SOAK_SECONDS ?? 1800) / round)
-const firstSeed = Number(process.env.SOAK_SEED ?? Date.now() % 1_000_000)
+const rounds = Math.ceil(Number(process.env.TURMOIL_SECONDS ?? 1800) / round)
+const firstSeed = Number(process.env.TURMOIL_SEED ?? Date.now() % 1_000_000)
 const seeds = Array.from({ length: rounds }, (_, n) => firstSeed + n)
 
 describe('whatever happens to the masters, commands end as they should', unless(labUnavailable({ s3: false })), () => {
@@ -27,7 +27,7 @@ describe('whatever happens to the masters, commands end as they should', unless(
     rmSync(root, { recursive: true, force: true })
   })
 
-  test.for(seeds)('SOAK_SEED=%i', async seed => {
+  test.for(seeds)('TURMOIL_SEED=%i', async seed => {
     await lab.reset()
     const say = (text: string) => process.stdout.write(`${text}\n`)
 

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Two minutes of turmoil, always the same one: commands end as they should while masters fail and an upgrade runs. turmoil-for-hours.test.ts has more.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

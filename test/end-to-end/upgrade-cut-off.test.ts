@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // pkgpanda dies while it replaces packages: each state that it leaves is led out of, on real hosts, by what dcosctl says.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

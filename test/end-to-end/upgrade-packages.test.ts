@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // Packages upgraded on real hosts, with a simulated Cosmos and scheduler. Each test continues the one before.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // From the installer to the end of the upgrade: what the bootstrap host serves to new nodes at each moment.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

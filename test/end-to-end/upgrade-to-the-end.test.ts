@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // An upgrade on real hosts where nothing goes wrong: from the plan to the last agent, in order, once, and without a word of its secrets.
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // One upgrade on real hosts that meets what a night can bring, told in order: each test goes on where the one before it left the cluster.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // What `backup verify` says of a backup beyond its bytes, and what `backup diff` says of a cluster that went on: on a lab's real ZooKeeper.
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

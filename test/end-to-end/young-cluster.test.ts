@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A cluster whose ZooKeeper has only logs so far, as 3.4.14 has for its first 50,000 transactions: every way to back it up, and back.
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

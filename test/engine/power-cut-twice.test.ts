@@ -1,6 +1,6 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
-// Two power cuts at every pair of points of every scenario; runs with `npm run soak`.
+// Two power cuts at every pair of points of every scenario.
 import { describe, expect, test } from 'vitest'
 import { everyCut } from './power-cut.ts'
 import { during, everything, faultyAgents, faultyDuring, masters, stepsAndGates, window } from './scenarios.ts'

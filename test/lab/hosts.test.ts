@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // The lab's hosts keep their promises: real logins, real reboots, real silence, and nothing left when the lab is killed.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A directory store on a disk that is full: a clear error, nothing visible, nothing left.
 import { execFileSync } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // The simulated upgrade script on real hosts: what a run of it leaves, what its checks are worth, and a swap that is cut off.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // A hostile service on a master tries to become root, or to read what only root can, through dcosctl.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // The lab's ensembles start as they are described, and the load's record agrees with the servers.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // The demo tells its whole story in the light lab. CI also runs `bin/demo` itself, in a container.
 import { mkdtempSync, rmSync } from 'node:fs'

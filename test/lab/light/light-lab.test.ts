@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // The light lab: its simulated systemd really runs units, and nothing of it is left running.
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// @module-tag soak
+// @module-tag extended
 // @module-tag long
 // kill -9 before and after every request to a bucket and every call of the file system, while a backup is taken and while one is removed.
 import { describe, expect, test } from 'vitest'
