@@ -27,8 +27,10 @@ function entries(): Record<string, string> {
  * need stays out of it.
  */
 const groups = [
+  { name: 'http', test: /^\0http$/, priority: 5 },
   { name: 'oclif', test: /node_modules\/@oclif\/|\/src\/cli\/base-command/, priority: 4 },
-  { name: 's3', test: /node_modules\/@(aws-sdk|smithy)\/|\/src\/store\/s3/, priority: 3 },
+  // Nothing of ours: a group takes in all that its modules import, and then every command would load the SDK.
+  { name: 'aws-sdk', test: /node_modules\/@(aws-sdk|smithy)\//, priority: 3 },
   { name: 'config', test: /node_modules\/(zod|yaml)\/|\/src\/config\/load/, priority: 2 },
 ]
 

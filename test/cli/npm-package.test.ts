@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { execFile } from 'node:child_process'
-import { statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { cp, mkdtemp, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -93,6 +93,19 @@ test('a start loads a few bundled files, and a question to the store not the who
   expect(megabytes(help)).toBeLessThan(1)
   expect(list.length).toBeLessThan(150)
   expect(megabytes(list)).toBeLessThan(4.5)
+})
+
+test('a command without a bucket does not load the AWS SDK', async () => {
+  const { file, env } = await clusterFile()
+  const local = join(folder, 'local.yaml')
+  await writeFile(local, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), store: { directory: folder } }))
+  const installed = join(await realpath(launcher), '../run.js')
+  const loadsSdk = async (config: string) =>
+    (await findLoadedFiles([installed, 'backup', 'list', '--config', config], env)).some(path =>
+      readFileSync(path, 'utf8').includes('AmazonS3'),
+    )
+
+  expect([await loadsSdk(file), await loadsSdk(local)]).toEqual([true, false])
 })
 
 test('it reads the files of a ZooKeeper', async () => {
