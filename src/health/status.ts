@@ -39,6 +39,8 @@ export function oneLook(
   world: World,
   now = new Date(),
 ): { whole: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
+  // The lock on its disk and the causes. Each question reports a failed login itself.
+  for (const { name } of world.file.masters) world.hosts.host(name, 2).catch(() => {})
   const round = rounds(world, askOnce)
   return { whole: round(now), soFar: () => round(now) }
 }

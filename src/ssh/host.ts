@@ -104,7 +104,10 @@ export interface Host {
 
 /** Callers share one connection per node. After a drop, the next call connects again. */
 export interface Hosts {
-  /** Throws what connecting or `afterLogin` threw. The next call tries again. */
-  host(name: string): Promise<Host>
+  /**
+   * Throws what connecting or `afterLogin` threw. The next call tries again.
+   * @param rootScripts how many the caller will run next. If this call logs in, their shells start during `afterLogin`
+   */
+  host(name: string, rootScripts?: number): Promise<Host>
   close(): Promise<void>
 }

@@ -10,6 +10,7 @@ import type { Keepalive } from './heartbeat.ts'
 import type { Host, Hosts } from './host.ts'
 import { Relays } from './relays.ts'
 import { type NodeToReach, routeTo, type SshSettings } from './route.ts'
+import { openSpareSessions } from './spare-sessions.ts'
 import { sshFiles } from './ssh-files.ts'
 
 export interface HostsOptions {
@@ -59,13 +60,13 @@ class SharedHosts implements Hosts {
     this.#nodes = new Map(options.nodes.map(node => [node.name, node]))
   }
 
-  async host(name: string): Promise<Host> {
+  async host(name: string, rootScripts = 0): Promise<Host> {
     const node = this.#nodes.get(name)
     if (!node) throw new NotSupported(name, { what: `there is no node ${name} in the inventory` })
     const { host, line } = await this.#shared(
       this.#reached,
       name,
-      () => this.#reach(node),
+      () => this.#reach(node, rootScripts),
       reached => reached.line,
     )
     line.handedOut()
@@ -79,19 +80,23 @@ class SharedHosts implements Hosts {
     for (const line of this.#up) line.close()
   }
 
-  async #reach(node: NodeToReach): Promise<Reached> {
+  async #reach(node: NodeToReach, rootScripts: number): Promise<Reached> {
     const relays = this.#relays.get(node.name) ?? new Relays(async () => (await this.#login(node)).line)
     this.#relays.set(node.name, relays)
-    const { line, password } = await this.#login(node)
+    const { line, password } = await this.#login(node, rootScripts)
     return { line, host: new ConnectedHost(node.name, node.address, line, relays, password) }
   }
 
   /** A connection to the node that is meant, and the password for sudo there. */
-  async #login(node: NodeToReach) {
+  async #login(node: NodeToReach, rootScripts = 0) {
     const way = await routeTo(node, this.#options.ssh, this.#files)
     const line = await this.#dialAlong(way)
     try {
-      await this.#options.afterLogin(new ConnectedHost(node.name, node.address, line, undefined, undefined))
+      const identified = this.#options.afterLogin(
+        new ConnectedHost(node.name, node.address, line, undefined, undefined),
+      )
+      if (!this.#options.sudoPassword) openSpareSessions(line, rootScripts)
+      await identified
       return { line, password: await this.#options.sudoPassword?.() }
     } catch (error) {
       line.close()

@@ -1,16 +1,16 @@
 // Runs one script over SSH: starts it, streams its output, and reports its exit.
 
-import { randomBytes } from 'node:crypto'
 import { Readable } from 'node:stream'
 import type { Secret } from '../base/secret.ts'
 import type { Limits, SshConnection } from './connection.ts'
 import { type Deadline, progressBytes, startDeadline } from './deadline.ts'
 import { endOfOutput, type NodeError, ScriptFailed, StrangeAnswer } from './errors.ts'
 import { type FailedProgram, reportingFailures, takeFailures } from './failed-program.ts'
-import { commandLine, payload, type Sudo, sudoAsksAgain, unframer } from './framing.ts'
+import { payload, type Sudo, sudoAsksAgain, unframer } from './framing.ts'
 import type { RunAs, ScriptResult } from './host.ts'
 import { scriptAsUser } from './other-user.ts'
 import { sendInput } from './send-input.ts'
+import { takeSession } from './spare-sessions.ts'
 import { sudoRefusal } from './sudo.ts'
 
 /** The last bytes of stderr that are kept for errors. */
@@ -45,10 +45,9 @@ export interface RunningScript {
  * `SshConnection.wait`
  */
 export async function runOver(line: SshConnection, talk: ScriptRequest, limits: Limits): Promise<RunningScript> {
-  const token = randomBytes(16).toString('hex')
   const sudo: Sudo =
     talk.as === 'login' || line.user === 'root' ? 'none' : talk.sudoPassword ? 'with-password' : 'without-password'
-  const { channel, release } = await line.exec(commandLine(token, sudo), limits)
+  const { channel, release, token } = await takeSession(line, sudo, limits)
   const out = unframer(token, true)
   const err = unframer(token, false)
   let noise = Buffer.alloc(0)

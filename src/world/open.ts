@@ -45,9 +45,9 @@ export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): Wo
     mayBeEmpty,
     plannedNames: new Map(),
     hosts: {
-      host(name) {
+      host(name, rootScripts) {
         const hosts = reached.get(name)
-        if (hosts) return waitingFor('the login to', name, hosts.host(name))
+        if (hosts) return waitingFor('the login to', name, hosts.host(name, rootScripts))
         throw refused(`There is no node ${name} in ${file.cluster.name}.`)
       },
       close: async () => void (await Promise.all([...new Set(reached.values())].map(hosts => hosts.close()))),

@@ -1,0 +1,40 @@
+// Opens sessions before their scripts are known, so that slow login shells start side by side.
+// A spare session runs nothing: it waits for a script, and ends with its connection.
+import { randomBytes } from 'node:crypto'
+import type { Limits, SshConnection } from './connection.ts'
+import { commandLine, type Sudo } from './framing.ts'
+
+type Session = Awaited<ReturnType<SshConnection['exec']>> & { readonly token: string }
+
+const spares = new WeakMap<SshConnection, Set<Session>>()
+const openTimeoutMs = 5000
+
+const newToken = (): string => randomBytes(16).toString('hex')
+
+/** Only where sudo needs no password. */
+const sudoOfSpares = ({ user }: SshConnection): Sudo => (user === 'root' ? 'none' : 'without-password')
+
+/** For scripts as root. Opens fewer if sshd has no room. */
+export function openSpareSessions(connection: SshConnection, count: number): void {
+  const waiting = spares.get(connection) ?? new Set()
+  spares.set(connection, waiting)
+  const open = async (token: string) => {
+    const opened = await connection.execIfFree(commandLine(token, sudoOfSpares(connection)), { within: openTimeoutMs })
+    if (!opened) return
+    const session = { ...opened, token }
+    const drop = () => waiting.delete(session) && session.release()
+    waiting.add(session)
+    session.channel.on('error', drop).on('exit', drop).on('close', drop)
+  }
+  // The script that would have used it reports what is wrong.
+  for (let left = count; left > 0; left--) open(newToken()).catch(() => {})
+}
+
+/** A spare one if one fits. @throws as `SshConnection.exec` */
+export async function takeSession(connection: SshConnection, sudo: Sudo, limits: Limits): Promise<Session> {
+  const waiting = sudo === sudoOfSpares(connection) ? spares.get(connection) : undefined
+  const [spare] = waiting ?? []
+  if (spare && waiting?.delete(spare)) return spare
+  const token = newToken()
+  return { ...(await connection.exec(commandLine(token, sudo), limits)), token }
+}
