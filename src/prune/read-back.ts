@@ -4,11 +4,12 @@ import { listSome } from '../cluster/list-some.ts'
 import type { RetentionRules } from '../plan/actions.ts'
 import { damage, formatDamagedObject } from '../store/assessment.ts'
 import { readManifest } from '../store/backups.ts'
-import { type AssessedBackup, type KnownBackups, nothingKnown, openCatalog } from '../store/catalog.ts'
+import { type AssessedBackup, type KnownBackups, nothingKnown } from '../store/catalog.ts'
 import { shrinking } from '../store/shrunk.ts'
 import { type Store, StoreError } from '../store/store.ts'
 import { readStoreClock } from '../store/store-clock.ts'
 import { damagedAmong } from '../store/verify-backup.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
 import { recordDamage } from '../verify/record-damage.ts'
 import type { World } from '../world/world.ts'
 import { decideRetention, type PruneRules } from './decide.ts'
@@ -45,32 +46,36 @@ export async function whyKept(
 ): Promise<string | undefined> {
   const memory = memoryOf(world)
   const { known, readBacks } = memory
-  const catalog = await openCatalog(store, world.file.cluster, { trusted: await world.signing.trusted(), known })
-  const listed = (await catalog.all()).assessed
-  for (;;) {
+  const listed = (await (await catalogOf({ ...world, store: async () => store }, { known })).all()).assessed
+
+  const decide = (now: Date, isUnreadable: (result: ReadBack | undefined) => boolean) => {
     const assessed = listed.map(one => {
       const result = readBacks.get(one.backup)
       return result?.is === 'damaged' || result?.is === 'gone' ? { ...one, problem: damage(result.why) } : one
     })
-    const unreadable = new Set([...readBacks].flatMap(([name, { is }]) => (is === 'unreadable' ? name : [])))
-    const decideAt = (now: Date) => {
-      const { decisions, reliedOn } = decideRetention(assessed, pruneRulesOf(world, rules), now, unreadable)
-      return { decision: decisions.find(one => one.backup === backup), reliedOn }
-    }
-    const { decision, reliedOn } = decideAt(new Date())
-    if (!decision) return assessed.find(one => one.backup === backup)?.problem?.why ?? 'it is gone'
-    if (decision.isKept) return decision.because
-    // Its days are over by this host's clock, which may be ahead.
-    if (decideAt(new Date(0)).decision?.isKept) {
-      memory.storeTime ??= readStoreClock(store)
-      const byStore = decideAt((await memory.storeTime) ?? new Date()).decision
-      if (byStore?.isKept) return `${byStore.because}, by the store's clock`
-    }
-    const unread = reliedOn.find(one => !readBacks.has(one.backup))
-    if (!unread) return undefined
-    say(`reading back ${unread.backup}`)
-    readBacks.set(unread.backup, await readBack(world, store, unread))
+    const unreadable = new Set(listed.flatMap(one => (isUnreadable(readBacks.get(one.backup)) ? one.backup : [])))
+    const { decisions, reliedOn } = decideRetention(assessed, pruneRulesOf(world, rules), now, unreadable)
+    const decision = decisions.find(one => one.backup === backup)
+    const notCounted = assessed.find(one => one.backup === backup)?.problem?.why ?? 'it is gone'
+    return { reliedOn, reason: decision ? (decision.isKept ? decision.because : undefined) : notCounted }
   }
+  const whyKeptAt = async (now: Date): Promise<string | undefined> => {
+    for (;;) {
+      const { reason, reliedOn } = decide(now, result => result?.is === 'unreadable')
+      const unread = reliedOn.find(one => !readBacks.has(one.backup))
+      if (reason !== undefined || !unread) return reason
+      say(`reading back ${unread.backup}`)
+      readBacks.set(unread.backup, await readBack(world, store, unread))
+    }
+  }
+
+  const reason = await whyKeptAt(new Date())
+  if (reason !== undefined) return reason
+  // This host's clock may be ahead. Asking the store for the time writes to it, so ask only if that could keep it.
+  if (decide(new Date(0), result => result?.is !== 'intact').reason === undefined) return undefined
+  memory.storeTime ??= readStoreClock(store)
+  const byStore = await whyKeptAt((await memory.storeTime) ?? new Date())
+  return byStore && `${byStore}, by the store's clock`
 }
 
 /** Compares the checksums of the stored bytes, which needs no key. */

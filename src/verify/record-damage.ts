@@ -2,9 +2,9 @@
 import type { Store } from '../store/store.ts'
 import type { World } from '../world/world.ts'
 
-/** Not without a key: an unsigned record would only replace a signed one. @throws StoreError */
+/** Makes a key if there is none, as `verify` does: an unsigned record counts for nobody. @throws StoreError */
 export async function recordDamage(world: World, store: Store, backup: string): Promise<void> {
-  if ((await world.signing.ownKey()).is !== 'usable') return
+  if ((await world.signing.ownOrNewKey()).is !== 'usable') return
   const { verifyOne } = await import('./verify-one.ts')
   const asked = { identity: undefined, drillOn: undefined, zookeeperHome: undefined, record: true }
   await verifyOne(world, store, backup, { ...asked, level: 'stored' }, () => {})

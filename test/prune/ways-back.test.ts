@@ -1,5 +1,9 @@
 // Prune never takes away the last way back, and reads back what it relies on.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { openSigning } from '../../src/config/signing.ts'
 import { missingBackups, missingRestoreRecords } from '../../src/copies/missing.ts'
 import { planPrune } from '../../src/prune/plan.ts'
 import { failedReadBacks } from '../../src/prune/read-back.ts'
@@ -7,6 +11,7 @@ import { copyRestored, recordRestore } from '../../src/store/restored.ts'
 import { catalogOf } from '../../src/survey/newest-backup.ts'
 import { memoryStore } from '../histories/memory-store.ts'
 import { dayMs, type Night, nightlyStore } from '../histories/nightly-store.ts'
+import { ownSigner } from '../signing.ts'
 
 afterEach(() => void vi.useRealTimers())
 
@@ -44,6 +49,18 @@ describe('the read-back', () => {
       problem: { kind: 'damaged' },
       damaged: ['zookeeper/files.tar.zst'],
     })
+  })
+
+  test('records damage also from an account that has no key yet', async ({ onTestFinished }) => {
+    const { take, store, world, prune } = nightlyStore({ last: 1 })
+    const home = mkdtempSync(join(tmpdir(), 'dcosctl-test-'))
+    onTestFinished(() => rmSync(home, { recursive: true }))
+    const other = { ...world, signing: openSigning(join(home, 'signing-key'), 'pruner@elsewhere', [ownSigner]) }
+    const [, , flipped] = [take(), take(), take()]
+    store.flip(zookeeperOf(flipped))
+    await prune(other)
+
+    expect(await (await catalogOf(other)).get(flipped)).toMatchObject({ problem: { kind: 'damaged' } })
   })
 
   test.each(['unreadable', 'archived'] as const)('keeps the one before a backup that is %s', async how => {
@@ -92,6 +109,17 @@ describe.each([true, false])("an upgrade's backup (marked: %s)", isOfUpgrade => 
     store.offMs = -90 * dayMs
 
     expect(await prune()).toContain(before)
+  })
+
+  test("is read back also if only the store's clock keeps it", async () => {
+    const { take, store, prune } = nightlyStore({ last: 1 })
+    const [, intact, flipped] = [take({ versions: old }), take({ versions: old }), take({ versions: old, isOfUpgrade })]
+    const newest = take({ versions: upgraded })
+    store.flip(zookeeperOf(flipped))
+    vi.setSystemTime(Date.now() + 90 * dayMs)
+    store.offMs = -90 * dayMs
+
+    expect(await prune()).toEqual([intact, flipped, newest])
   })
 })
 
