@@ -2,7 +2,7 @@
 
 import { DcosctlError } from '../base/errors.ts'
 import { type Cluster, readManifest } from '../store/backups.ts'
-import type { AssessedBackup, Catalog } from '../store/catalog.ts'
+import { type AssessedBackup, type Catalog, findNewest } from '../store/catalog.ts'
 import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import type { Manifest } from '../store/manifest.ts'
 import type { Store } from '../store/store.ts'
@@ -12,8 +12,8 @@ import type { WithStore } from '../world/world.ts'
 /** `latest`, or no name, means the newest, good or not. @throws DcosctlError CHECK_FAILED if there is none */
 export async function chosenName(world: WithStore, named: string | undefined, listed?: Catalog): Promise<string> {
   if (named !== undefined && named !== 'latest') return named
-  for await (const entry of (listed ?? (await catalogOf(world))).newestFirst())
-    if (entry.is !== 'foreign') return entry.backup
+  const newest = await findNewest(listed ?? (await catalogOf(world)))
+  if (newest) return newest.backup
   const store = await world.store()
   throw noBackup(store, world.file.cluster, await findDeletedBackupsHint(store))
 }

@@ -3,7 +3,7 @@ import { because } from '../base/errors.ts'
 import { mainStore } from '../config/schema.ts'
 import { toStderr } from '../output/terminal.ts'
 import { backupFolder } from '../store/backup-folder.ts'
-import type { Catalog, CatalogEntry } from '../store/catalog.ts'
+import { findNewest } from '../store/catalog.ts'
 import { isBackupId, manifestName } from '../store/manifest.ts'
 import { findNewestGood } from '../store/newest-good.ts'
 import { type Dated, oldestFirst } from '../store/order.ts'
@@ -42,7 +42,7 @@ interface Elsewhere {
 
 async function findLatest(world: WithStore): Promise<Elsewhere | undefined> {
   const [main, ...copies] = await Promise.all([
-    attempt(catalogOf(world).then(async catalog => ({ catalog, newest: await newestIn(catalog) }))),
+    attempt(catalogOf(world).then(async catalog => ({ catalog, newest: await findNewest(catalog) }))),
     ...copyNames(world).map(async store => {
       const { value, error } = await attempt(catalogOf(inStore(world, store)).then(findNewestGood))
       if (!value) toStderr(`Warning: store ${store} may have a newer backup, but can't be read: ${because(error)}.\n`)
@@ -56,11 +56,6 @@ async function findLatest(world: WithStore): Promise<Elsewhere | undefined> {
       !(await isRemovedFromMain(world, one.backup)))
   for (const one of copies.flat().toSorted((a, b) => oldestFirst(b, a)))
     if (await isLacked(one)) return { ...one, mainError: main.error }
-  return undefined
-}
-
-async function newestIn(catalog: Catalog): Promise<CatalogEntry | undefined> {
-  for await (const entry of catalog.newestFirst()) if (entry.is !== 'foreign') return entry
   return undefined
 }
 

@@ -2,9 +2,10 @@
 import { because } from '../base/errors.ts'
 import { quoteIfNeeded } from '../ssh/quote.ts'
 import { backupFolder } from '../store/backup-folder.ts'
+import { findNewest } from '../store/catalog.ts'
 import { findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { manifestName } from '../store/manifest.ts'
-import { type Dated, datedByName, oldestFirst } from '../store/order.ts'
+import { datedByName, oldestFirst } from '../store/order.ts'
 import { hasObject, wasRemoved } from '../store/removed.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
 import type { Does } from '../world/does.ts'
@@ -40,16 +41,10 @@ export async function findLostBackup(world: WithStore, newBackup?: string): Prom
     const isStillLost = earlier !== undefined && !isEarlierBack && !(await isRemoved(earlier))
     return isStillLost ? { backup: earlier, isHidden: false } : undefined
   }
-  const other = await findNewestBeside(world, newBackup)
+  const other = await findNewest(await catalogOf(world), newBackup)
   // Prune deletes a backup only if there is a newer one. Released versions also left no record of a removal.
   if (other && (!written || oldestFirst(other, datedByName(newest)) > 0)) return undefined
   return { backup: newest, isHidden: isEarlierBack }
-}
-
-async function findNewestBeside(world: WithStore, newBackup: string | undefined): Promise<Dated | undefined> {
-  for await (const entry of (await catalogOf(world)).newestFirst())
-    if (entry.is !== 'foreign' && entry.backup !== newBackup) return entry
-  return undefined
 }
 
 /** A loss is kept in the record: the new backup would hide it. @throws StoreError, or if the disk fails */
@@ -75,7 +70,7 @@ export const recordingWritten = (takeBackup: Does<'take-backup'>): Does<'take-ba
 export async function forgetLoss(world: WithStore): Promise<void> {
   if (!(await findLostBackup(world))) return
   const { where } = await world.store()
-  const newest = (await findNewestBeside(world, undefined))?.backup
+  const newest = (await findNewest(await catalogOf(world)))?.backup
   if (newest !== undefined) await updateWritten(world, ({ stores }) => ({ stores: { ...stores, [where]: { newest } } }))
 }
 

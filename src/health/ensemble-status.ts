@@ -5,6 +5,7 @@ import { table } from '../cli/table.ts'
 import { type StoreState, storeStates } from '../copies/store-states.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { foldLine } from '../plan/wrap.ts'
+import { useAnswersAgain } from '../survey/shared-answer.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
 import type { World } from '../world/world.ts'
 import type { ServerState } from '../zookeeper/session/four-letter.ts'
@@ -47,6 +48,7 @@ export interface EnsembleStatus {
 }
 
 export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
+  useAnswersAgain(world)
   const { cluster, masters } = world.file
   const servers: ServerState[] = []
   const serverOf = async (name: string) => {

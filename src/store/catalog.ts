@@ -33,6 +33,8 @@ type Unreadable =
 
 export type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & Dated)
 
+export type OwnEntry = Exclude<CatalogEntry, { readonly is: 'foreign' }>
+
 /** Each oldest first. */
 export interface Backups {
   /** Those with a readable manifest, good or not. */
@@ -51,8 +53,8 @@ export interface Catalog {
   readonly leftovers: readonly Leftover[]
   /** Undefined if the store has no manifest of that name. */
   get(backup: string): Promise<CatalogEntry | undefined>
-  /** Reads each backup only when you get to it. */
-  newestFirst(): AsyncGenerator<CatalogEntry>
+  /** Without those of other clusters. Reads each backup only when you get to it. */
+  newestFirst(): AsyncGenerator<OwnEntry>
   all(): Promise<Backups>
 }
 
@@ -115,7 +117,7 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
       while (unread.length + waiting.length > 0) {
         const newest = waiting.sort(oldestFirst).at(-1)
         const rivals = newest ? unread.filter(one => oldestFirst(one, newest) > 0).length : 1
-        if (rivals === 0) yield* waiting.splice(-1)
+        if (rivals === 0) yield* waiting.splice(-1).filter(one => one.is !== 'foreign')
         else waiting.push(...(await mapParallel(unread.splice(-rivals), requestsAtOnce, one => entryOf(one.folder))))
       }
     },
@@ -131,6 +133,12 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
       }
     },
   }
+}
+
+/** Good or not. @throws StoreError */
+export async function findNewest(catalog: Catalog, except?: string): Promise<OwnEntry | undefined> {
+  for await (const entry of catalog.newestFirst()) if (entry.backup !== except) return entry
+  return undefined
 }
 
 /** Real manifests are small: read first, they can't be crowded out by huge ones. */

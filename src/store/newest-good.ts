@@ -1,6 +1,6 @@
 // Finds the newest good backup, and says why newer ones were passed over.
 import { damage, type Problem } from './assessment.ts'
-import type { AssessedBackup, Catalog, CatalogEntry } from './catalog.ts'
+import type { AssessedBackup, Catalog, OwnEntry } from './catalog.ts'
 import { oldestFirst } from './order.ts'
 import { figuresIn } from './shrunk.ts'
 
@@ -27,7 +27,6 @@ export async function findNewestGood(
   const passedOver: PassedOver[] = []
   let lookedAt = 0
   for await (const entry of catalog.newestFirst()) {
-    if (entry.is === 'foreign') continue
     const problem = backupProblem(entry)
     if (entry.is === 'whole' && !problem && fits(entry)) return { newest: entry, passedOver }
     if (problem) passedOver.push({ backup: entry.backup, ...problem, ...(entry.is === 'whole' && { assessed: entry }) })
@@ -36,7 +35,7 @@ export async function findNewestGood(
   return { newest: undefined, passedOver }
 }
 
-export function backupProblem(entry: Exclude<CatalogEntry, { is: 'foreign' }>): Problem | undefined {
+export function backupProblem(entry: OwnEntry): Problem | undefined {
   if (entry.is === 'damaged') return damage(`its manifest is damaged: ${entry.why}`)
   return entry.is === 'archived' ? { kind: 'archived', brief: 'archived', why: 'it is archived' } : entry.problem
 }

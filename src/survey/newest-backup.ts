@@ -4,12 +4,21 @@ import { withTimeLimit } from '../base/time-limit.ts'
 import { type AssessedBackup, type Catalog, type CatalogOptions, openCatalog } from '../store/catalog.ts'
 import { findNewestGood, type NewestGood } from '../store/newest-good.ts'
 import type { World } from '../world/world.ts'
+import { usesAnswersAgain } from './shared-answer.ts'
 
-/** @throws StoreError */
-export const catalogOf = async (
-  { file, signing, store }: Pick<World, 'file' | 'signing' | 'store'>,
-  options: Omit<CatalogOptions, 'trusted'> = {},
-): Promise<Catalog> => openCatalog(await store(), file.cluster, { ...options, trusted: await signing.trusted() })
+const listings = new WeakMap<World['store'], Promise<Catalog>>()
+
+/** The parts of `status` and `check` share a listing that is under way. @throws StoreError */
+export function catalogOf(
+  { file, signing, store, hosts }: Pick<World, 'file' | 'signing' | 'store'> & Partial<Pick<World, 'hosts'>>,
+  options?: Omit<CatalogOptions, 'trusted'>,
+): Promise<Catalog> {
+  const open = async () => openCatalog(await store(), file.cluster, { ...options, trusted: await signing.trusted() })
+  if (options || !hosts || !usesAnswersAgain({ hosts })) return open()
+  const listing = listings.get(store) ?? open().finally(() => listings.delete(store))
+  listings.set(store, listing)
+  return listing
+}
 
 /** @param fits whether a good backup is of use here. @throws StoreError */
 export const newestBackup = async (world: World, fits?: (backup: AssessedBackup) => boolean): Promise<NewestGood> =>

@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { ClusterStatus } from '../../src/health/cluster-status.ts'
 import { oneLook, statusOfCluster } from '../../src/health/status.ts'
 import { statusPage } from '../../src/health/status-page.ts'
@@ -197,6 +197,20 @@ test('after an upgrade `status` asks for a new backup until there is one', async
   expect(before).toMatch(/take a new backup.*: {2}dcosctl backup$/m)
   expect(after).toContain('2026-11-20T020000Z-2222')
   expect(after).not.toContain('take a new backup')
+})
+
+test('each look lists the store once', async () => {
+  const store = directoryStore(scratch())
+  const list = vi.spyOn(store, 'list')
+  const { world } = fakeWorld({
+    store,
+    file: { store: { directory: store.where }, zookeeper: { sessionTimeout: '0.2s' } },
+  })
+
+  expect(await statusOfCluster(world, now)).toMatchObject({ stores: { value: [{ name: 'main' }] } })
+  await statusOfCluster(world, now)
+
+  expect(list.mock.calls.filter(([prefix]) => prefix === 'orchard/')).toHaveLength(2)
 })
 
 test('with everything in trouble each part says its own, and nobody is said to lead nothing', async () => {
