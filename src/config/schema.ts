@@ -45,6 +45,7 @@ const dial = {
 const kept = z.int().min(0).default(0)
 
 function isZone(name: string): boolean {
+  if (name === 'UTC') return true // Loading the time zones takes 13 ms.
   try {
     new Intl.DateTimeFormat('en-US', { timeZone: name })
     return true

@@ -38,9 +38,10 @@ say cluster_id "$(cat /${clusterIdFile} 2>/dev/null)"
 say version "$(cat /${versionFile} 2>/dev/null)"
 say packages "$(${activePackagesScript})"
 ${brokenSwapScript}
-for unit in ${units.mesosMaster} ${units.agent} ${units.publicAgent}; do
-  state=$(systemctl is-active $unit 2>/dev/null)
-  case $state in active) active="$active $unit" ;; activating) starting="$starting $unit" ;; esac
+set -- ${units.mesosMaster} ${units.agent} ${units.publicAgent}
+for state in $(systemctl is-active "$@" 2>/dev/null); do
+  case $state in active) active="$active $1" ;; activating) starting="$starting $1" ;; esac
+  shift
 done
 say units "$active"
 say starting "$starting"

@@ -1,7 +1,10 @@
 // What a script says about its node: `name=value`, a line each.
 
-/** For such scripts: `say NAME TEXT`, which may have several lines. */
-export const sayFunction = `say() { printf '%s=%s\\n' "$1" "$(printf '%s' "$2" | tr '\\n' ' ')"; }`
+/** For such scripts: `say NAME TEXT`, which may have several lines. One line starts no process. */
+export const sayFunction = `say() {
+  case $2 in *[[:cntrl:]]*) set -- "$1" "$(printf '%s' "$2" | tr '\\n' ' ')" ;; esac
+  printf '%s=%s\\n' "$1" "$2"
+}`
 
 /** Ignores other lines. */
 export function readSaid(output: string) {

@@ -25,11 +25,18 @@ export async function askAsRoot(
   throw new Failed(failureOf(ran))
 }
 
-/** @throws DcosctlError REFUSED with the node's name if the script fails */
-export async function askNode(world: Pick<World, 'hosts' | 'atLogin'>, name: NodeName): Promise<NodeStatus> {
+/**
+ * @param maxAgeMs of the answer that the node gave at the login; an older one is asked for again
+ * @throws DcosctlError REFUSED with the node's name if the script fails
+ */
+export async function askNode(
+  world: Pick<World, 'hosts' | 'atLogin'>,
+  name: NodeName,
+  maxAgeMs = usesAnswersAgain(world) ? loginGoodFor : 0,
+): Promise<NodeStatus> {
   const host = await world.hosts.host(name)
-  const known = usesAnswersAgain(world) && world.atLogin?.get(name)
-  if (known && performance.now() - known.at < loginGoodFor) return known.status
+  const known = world.atLogin?.get(name)
+  if (known && performance.now() - known.at < maxAgeMs) return known.status
   const ran = await host.run(nodeScript, { purpose: 'reading its state', as: 'root', within: scriptWithin })
   if (ran.exit !== 0) throw refused(`Can't find out the state of ${name}: ${failureOf(ran)}.`)
   const status = readNode(ran.stdout)

@@ -21,13 +21,15 @@ export async function withoutUnavailableMasters(world: World, needs: 'both' | 'z
   return { world: { ...world, file: { ...world.file, masters } }, unavailable }
 }
 
+const justLoggedInMs = 1000
+
 /** Undefined if it is healthy. */
 async function outageOn(
   world: World,
   name: NodeName,
   needs: 'both' | 'zookeeper',
 ): Promise<UnavailableMaster | undefined> {
-  const unreached = await outageOf(askNode(world, name))
+  const unreached = await outageOf(askNode(world, name, justLoggedInMs))
   if (unreached) return { name, why: unreached, isReached: false, serves: false }
   const state = serverState(world, name)
   const [zookeeper, mesos, isCutOff] = await Promise.all([

@@ -97,8 +97,8 @@ async function systemctl(systemd: SimulatedSystemd, args: readonly string[], isR
       return said(shown.map(([key, value]) => `${key}=${value}\n`).join(''))
     }
     case 'is-active': {
-      const { ActiveState = '' } = systemd.properties(one)
-      return said(values.quiet ? '' : `${ActiveState}\n`, ActiveState === 'active' ? 0 : 3)
+      const states = units.map(unit => systemd.properties(unit).ActiveState ?? '')
+      return said(values.quiet ? '' : `${states.join('\n')}\n`, states.includes('active') ? 0 : 3)
     }
     case 'is-system-running':
       return said('running\n')

@@ -39,11 +39,14 @@ show() {
 
 # A unit that is not loaded is "unknown" (systemctl.c, check_one_unit).
 is_active() {
-  local state
-  state=$($real "$@") && { [[ -z $state ]] || echo "$state"; exit 0; }
-  [[ $state == inactive && $($real show -p LoadState "${@: -1}") == *=not-found ]] && state=unknown
-  [[ -z $state ]] || echo "$state"
-  exit 3
+  local word state options=() units=() code=3
+  for word in "${@:2}"; do [[ $word == -* ]] && options+=("$word") || units+=("$word"); done
+  for word in "${units[@]}"; do
+    state=$($real is-active "${options[@]}" "$word") && code=0
+    [[ $state == inactive && $($real show -p LoadState "$word") == *=not-found ]] && state=unknown
+    [[ -z $state ]] || echo "$state"
+  done
+  exit $code
 }
 
 # Units get no INVOCATION_ID, and % in a command is a specifier (service.c, service_spawn).
