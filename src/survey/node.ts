@@ -12,6 +12,9 @@ import { usesAnswersAgain } from './shared-answer.ts'
 const scriptWithin = 30_000
 const loginGoodFor = 5000
 
+/** An answer of this age is as good for a plan as a new one. */
+export const justLoggedInMs = 1000
+
 /** What a script prints that root runs there. @throws Failed saying why it could not, and errors of the connection */
 export async function askAsRoot(
   { hosts }: Pick<World, 'hosts'>,

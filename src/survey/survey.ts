@@ -12,7 +12,7 @@ import { surveyHoldings } from './holdings.ts'
 import { whoLeads } from './leaders.ts'
 import { leadingMarathon } from './marathon.ts'
 import { discoverAgents } from './mesos-leader.ts'
-import { askNode, versionOn } from './node.ts'
+import { askNode, justLoggedInMs, versionOn } from './node.ts'
 import { NoLeader } from './outage.ts'
 
 /** @throws DcosctlError REFUSED if a master can't be asked, NoLeader if no master leads */
@@ -38,7 +38,7 @@ export const surveyWithAgents = async (world: World): Promise<Facts> => ({
 const surveyMasters = (world: World, leads: ReadonlyMap<NodeName, readonly Leads[]>): Promise<readonly MasterFacts[]> =>
   Promise.all(
     masterNames(world).map(async name => {
-      const { version, reboots } = await askNode(world, name)
+      const { version, reboots } = await askNode(world, name, justLoggedInMs)
       return { name, version, leads: leads.get(name) ?? [], ...(reboots && { reboots }) }
     }),
   )

@@ -5,7 +5,7 @@ import type { UnavailableMaster } from '../cluster/unavailable-master.ts'
 import type { NodeName } from '../plan/types.ts'
 import { masterNames, type World } from '../world/world.ts'
 import { healthOf } from './master-health.ts'
-import { askNode } from './node.ts'
+import { askNode, justLoggedInMs } from './node.ts'
 import { isConnectionFailure, isOutage } from './outage.ts'
 import { serverState } from './zookeeper-server.ts'
 
@@ -20,8 +20,6 @@ export async function withoutUnavailableMasters(world: World, needs: 'both' | 'z
   const masters = world.file.masters.filter(({ name }) => !unavailable.some(other => other.name === name))
   return { world: { ...world, file: { ...world.file, masters } }, unavailable }
 }
-
-const justLoggedInMs = 1000
 
 /** Undefined if it is healthy. */
 async function outageOn(

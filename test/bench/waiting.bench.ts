@@ -17,7 +17,7 @@ else
     const before = built(releasedDcosctl(release), join(desk.folder, 'before'))
     await slowLogins(desk, before)
     const last = built(releasedDcosctl(lastRelease), join(desk.folder, 'last'))
-    await compare('backup beside 0.4.0', 7, 1.1, both(desk, { '0.4.0': last }, 'backup'))
+    await compare('backup beside 0.4.0', 15, 1.1, both(desk, { '0.4.0': last }, 'backup'))
     await deadAgent(desk)
     await manyBackups(desk, before, last)
     betweenMasters(desk)
@@ -55,7 +55,7 @@ async function slowLogins(desk: BenchDesk, before: string): Promise<void> {
   await everywhere('find /etc/mesosphere/roles -type f ! -name master ! -name "slave*" -delete')
   await everywhere("sed -i '1i sleep 0.2' /home/core/.bashrc")
   await compare('check with slow logins', 7, 0.6, both(desk, { '0.3.0': before }, 'check'))
-  await compare('status with slow logins', 7, 0.85, both(desk, { '0.3.0': before }, 'status'))
+  await compare('status with slow logins', 15, 0.85, both(desk, { '0.3.0': before }, 'status'))
   await everywhere('sed -i 1d /home/core/.bashrc')
 }
 
