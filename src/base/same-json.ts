@@ -12,8 +12,8 @@ export function isJson(value: unknown): value is Json {
   return typeof value === 'object' && Object.values(value).every(isJson)
 }
 
-/** By the name of the field. Some have had several defaults. */
-export type Defaults = Readonly<Record<string, readonly Json[]>>
+/** By the name of the field. Some have had several. `user-defined`: a map such as `env`, in which every entry counts. */
+export type Defaults = Readonly<Record<string, readonly Json[] | 'user-defined'>>
 
 /** Null, '', [] and {} mean the same as a missing field. */
 const isEmpty = (value: Json | undefined): boolean =>
@@ -29,15 +29,16 @@ export const isObject = (value: unknown): value is Readonly<Record<string, unkno
 /** A missing field equals its default, at any depth. */
 export function sameJson(a: Json | undefined, b: Json | undefined, defaults: Defaults, name = ''): boolean {
   if (isEmpty(a) && isEmpty(b)) return true
-  if (isEmpty(a) || isEmpty(b)) {
-    const said = isEmpty(a) ? b : a
-    return (defaults[name] ?? []).some(value => sameJson(value, said, {}))
-  }
+  const own = (Object.hasOwn(defaults, name) && defaults[name]) || []
+  if (own === 'user-defined') return digestOf(a ?? null) === digestOf(b ?? null)
+  if (isEmpty(a) || isEmpty(b)) return own.some(value => sameJson(value, isEmpty(a) ? b : a, {}))
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((value, index) => sameJson(value, b[index], defaults))
   if (isObject(a) && isObject(b)) {
-    const keys = new Set([...Object.keys(a), ...Object.keys(b)])
-    return [...keys].every(key => sameJson(a[key], b[key], defaults, key))
+    const [inA, inB] = [new Map(Object.entries(a)), new Map(Object.entries(b))]
+    return [...new Set([...inA.keys(), ...inB.keys()])].every(key =>
+      sameJson(inA.get(key), inB.get(key), defaults, key),
+    )
   }
   return a === b
 }

@@ -23,6 +23,9 @@ export const schedulesOf = (job: Job): ReadonlyMap<string, Fields> =>
 const asJson = (value: object): Fields => JSON.parse(JSON.stringify(value))
 
 const defaults: Defaults = {
+  env: 'user-defined',
+  labels: 'user-defined',
+  secrets: 'user-defined',
   cpus: [1],
   mem: [128],
   disk: [0],

@@ -53,6 +53,14 @@ test('a job is the same after Metronome has added what it adds', () => {
   expect(jobDifferences(job(), written)).toEqual([])
 })
 
+test.each<object>([{ PROXY: '' }, { constructor: '' }, { kind: 'docker' }])('the variable or label %j counts', more => {
+  const withEnv = (env: object) => job({ run: { cmd: 'report', env } })
+
+  expect(jobDifferences(withEnv({ A: '1', ...more }), withEnv({ A: '1' }))).toEqual(['run.env'])
+  expect(jobDifferences(job({ labels: {} }), job({ labels: more }))).toEqual(['labels'])
+  expect(jobDifferences(withEnv({ A: '1', ...more }), withEnv({ ...more, A: '1' }))).toEqual([])
+})
+
 test('it is sent without schedules and history; a schedule without its next run', () => {
   expect(Object.keys(specOf(job())).toSorted()).toEqual(['description', 'id', 'labels', 'run'])
   expect(schedulesOf(job()).get('nightly')).not.toHaveProperty('nextRunAt')
