@@ -1,6 +1,7 @@
 // Checks that an agent is registered again and has kept its id; a drained one stays drained.
 
 import { restartOn } from '../dcos/units.ts'
+import { overrideThisGate } from '../plan/override.ts'
 import { nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
 import { clearAbsence, sayUnavailable } from './agent-absence.ts'
 import type { Ask } from './checker.ts'
@@ -24,6 +25,6 @@ export const agentRegistered: Ask<'agent-registered'> = async ({ node, id }, wor
     well: false,
     saw: `${node} is ${found.standing}, but with the new id ${found.id}: its tasks are lost`,
     wanted,
-    remedy: "to accept that:  dcosctl run resume --override GATE --reason '…'",
+    remedy: `to accept that:  ${overrideThisGate}`,
   }
 }

@@ -1,12 +1,12 @@
 // Checks that nothing runs worse than when the plan was made.
 import { listSome } from '../cluster/list-some.ts'
 import { apps } from '../marathon/marathon.ts'
+import { overrideThisGate } from '../plan/override.ts'
 import { leadingMarathon } from '../survey/marathon.ts'
 import { nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
 import type { Ask } from './checker.ts'
 
-const goOnWithout =
-  "go on without what was deleted, and restore it afterwards:  dcosctl run resume --override GATE --reason '…'"
+const goOnWithout = `go on without what was deleted, and restore it afterwards:  ${overrideThisGate}`
 
 export const asBefore: Ask<'as-before'> = async ({ baseline }, world, _signal, _again, excused) => {
   const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'

@@ -1,5 +1,6 @@
 // Asks checks until they have been healthy for long enough, or pauses the run.
 import { because, inShort, remedyOf } from '../base/errors.ts'
+import { withGateId } from '../plan/override.ts'
 import { sayTime } from '../plan/say-time.ts'
 import type { ActionData, CheckData, Gate, PartId, Verdict } from '../plan/types.ts'
 import { type Countdown, startCountdown } from './countdown.ts'
@@ -85,7 +86,7 @@ async function ask<C extends CheckData>(
     const answer = await patience.ask(signal => checker(check, ports.world, signal, wasBegun(state, id), state))
     if (answer === undefined) return undefined
     const { saw, remedy } = answer.got
-    return { ...answer.got, saw: inShort(saw), ...(remedy && { remedy: remedy.replace('GATE', id) }) }
+    return { ...answer.got, saw: inShort(saw), ...(remedy && { remedy: withGateId(remedy, id) }) }
   } catch (error) {
     const remedy = remedyOf(error)
     const saw = `the check failed to run: ${because(error)}`

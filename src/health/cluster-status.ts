@@ -115,3 +115,6 @@ export interface ClusterStatus extends ClusterAnswers {
   /** What to type next; nothing when all is healthy. */
   readonly next: readonly string[]
 }
+
+/** Part of the `mesos` of a master in `status --json`, whose values are released. */
+export const notRecovered = 'not recovered'

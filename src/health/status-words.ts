@@ -14,6 +14,7 @@ import {
   type CheckedHealth,
   knownNow,
   type MasterRow,
+  notRecovered,
 } from './cluster-status.ts'
 
 /** A paragraph each. */
@@ -55,7 +56,7 @@ export function sayQuorum(masters: readonly MasterRow[]): Said {
   )
   const mesos = count(
     masters.map(master => master.mesos),
-    said => !said.includes('not recovered'),
+    said => !said.includes(notRecovered),
   )
   return [`ZooKeeper ${zookeeper}; Mesos ${mesos}`]
 }

@@ -27,6 +27,7 @@ import {
   type ClusterStatus,
   knownNow,
   type MasterRow,
+  notRecovered,
 } from './cluster-status.ts'
 import { findLeftoversOnAgents, findStepOn } from './leftovers.ts'
 import { agentsOf, appsOf, lockOf } from './status-parts.ts'
@@ -183,7 +184,7 @@ function saidOf<T, S>(answer: Answer<T>, say: (value: T) => S): Answer<S> {
 const standings: { readonly [S in MasterHealth['standing']]: string } = {
   leading: 'leader',
   standby: 'standby',
-  'elected-not-recovered': 'not recovered',
+  'elected-not-recovered': notRecovered,
 }
 
 function sayHealth(health: MasterHealth, masters: number): string {
@@ -191,5 +192,5 @@ function sayHealth(health: MasterHealth, masters: number): string {
   if (standing === 'leading' && hasLostMajority(health, masters)) return 'leader, no quorum'
   return recovered || standing === 'elected-not-recovered'
     ? standings[standing]
-    : `${standings[standing]}, not recovered`
+    : `${standings[standing]}, ${notRecovered}`
 }

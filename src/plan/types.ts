@@ -185,7 +185,7 @@ export const verdict = z.object({
   wanted: z.string(),
   /** Nobody could find out. Then `well` is false, but nothing may be wrong. */
   unknown: z.literal(true).exactOptional(),
-  /** `GATE` stands for the id of the gate that asked. */
+  /** May contain `overrideThisGate`. */
   remedy: z.string().exactOptional(),
   /** Apps that were there when the plan was made. */
   deleted: z.array(z.string()).exactOptional(),

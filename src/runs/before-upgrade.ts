@@ -5,6 +5,7 @@ import { lockHeld, sayLock } from '../lock/held.ts'
 import { readLockAtOnce } from '../lock/session.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { offersOverride } from '../plan/override.ts'
 import type { Verdict } from '../plan/types.ts'
 import { points } from '../plan/wrap.ts'
 import { newestBackup } from '../survey/newest-backup.ts'
@@ -47,7 +48,7 @@ export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonl
     // Advice about an override is for a run.
     return well
       ? []
-      : [{ id, says: `"${title}" fails: ${saw}`, remedy: remedy?.includes('GATE') ? null : (remedy ?? null) }]
+      : [{ id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }]
   })
   return (await Promise.all(found)).flat()
 }

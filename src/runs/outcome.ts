@@ -7,6 +7,7 @@ import type { RunOutcome, Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { formatAccepted } from '../plan/format-accepted.ts'
+import { offersOverride, overrideCommand } from '../plan/override.ts'
 import { ranges } from '../plan/ranges.ts'
 import type { PartId, Plan } from '../plan/types.ts'
 import { sayDataInPlace } from '../restore/swap/outcome.ts'
@@ -85,7 +86,7 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
   if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]
   if (gateOf(state.plan, stop.part)?.check.ask === 'operator-agrees')
     return [
-      `let the new version replace the old one:  dcosctl run resume --override ${stop.part} --reason '…'`,
+      `let the new version replace the old one:  ${overrideCommand(stop.part)}`,
       ...(stop.remedy === undefined ? [] : [stop.remedy]),
     ]
   const next: { readonly [W in Stop['why']]: readonly string[] } = {
@@ -93,8 +94,8 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
       'find out more:  dcosctl check',
       resume,
       // If no node can go next, the run waits for a choice, not at a gate.
-      ...(canOverride(state, stop.part) && !stop.remedy?.includes('--override')
-        ? [`or continue although the check fails:  dcosctl run resume --override ${stop.part} --reason '…'`]
+      ...(canOverride(state, stop.part) && !offersOverride(stop.remedy)
+        ? [`or continue although the check fails:  ${overrideCommand(stop.part)}`]
         : []),
     ],
     step: [...(stop.remedy === undefined ? ['find out more:  dcosctl check'] : []), resume],

@@ -10,6 +10,7 @@ export interface Identity {
   readonly key?: ParsedKey
   /** Why the key can't be used. */
   readonly unusable?: string
+  readonly isEncrypted?: true
   /** SSH wire format in base64; also known for encrypted keys with a .pub file. */
   readonly publicKey?: string
 }
@@ -42,7 +43,7 @@ export async function readIdentity(file: string): Promise<Identity> {
   const why = encrypted
     ? `is encrypted: load it into an agent with \`ssh-add ${file}\``
     : `cannot be parsed: ${key.message}`
-  return { file, ...beside, unusable: `${file} ${why}` }
+  return { file, ...beside, unusable: `${file} ${why}`, ...(encrypted && { isEncrypted: true }) }
 }
 
 async function readPublicKey(path: string): Promise<string | undefined> {

@@ -2,8 +2,11 @@
 import { hasCode } from '../base/errors.ts'
 import { StoreError } from './store.ts'
 
-/** @param what what failed, e.g. `can't write a/b` */
-export function directoryError(where: string, what: string, error: unknown): StoreError {
+/**
+ * @param what what failed, e.g. `can't write a/b`
+ * @param isReadingObject then a path that does not exist is a missing object, not a missing store
+ */
+export function directoryError(where: string, what: string, error: unknown, isReadingObject = false): StoreError {
   if (error instanceof StoreError) return error
   const cause = error
   if (hasCode(error, 'ENOSPC', 'EDQUOT', 'EFBIG')) {
@@ -14,7 +17,7 @@ export function directoryError(where: string, what: string, error: unknown): Sto
     const remedy = `see that this user may write there: ls -ld ${where}; findmnt -T ${where}`
     return new StoreError('denied', where, `${what}: not allowed (${codeOf(error)})`, { remedy, cause })
   }
-  if (what.startsWith("can't read") && hasCode(error, 'ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP')) {
+  if (isReadingObject && hasCode(error, 'ENOENT', 'ENOTDIR', 'EISDIR', 'ELOOP')) {
     return new StoreError('not-found', where, `${what}: there is no such file`, { cause })
   }
   if (hasCode(error, 'ENOENT')) {

@@ -32,11 +32,11 @@ export function directoryStore(
     checkKey(where, key)
     return join(where, key)
   }
-  const told = async <T>(what: string, work: () => Promise<T>): Promise<T> => {
+  const told = async <T>(what: string, work: () => Promise<T>, isReadingObject = false): Promise<T> => {
     try {
       return await guard(work)
     } catch (error) {
-      throw directoryError(where, what, error)
+      throw directoryError(where, what, error, isReadingObject)
     }
   }
   async function* files(prefix: string) {
@@ -66,8 +66,8 @@ export function directoryStore(
     },
     async get(key, range) {
       const path = pathOf(key)
-      const file = await told(`can't read ${key}`, () => open(path, toRead | constants.O_NOFOLLOW))
-      return read(file, key, range, told)
+      const reading = <T>(work: () => Promise<T>) => told(`can't read ${key}`, work, true)
+      return read(await reading(() => open(path, toRead | constants.O_NOFOLLOW)), range, reading)
     },
     async *list(prefix) {
       for await (const { key, bytes, modified } of files(prefix)) {
@@ -186,22 +186,21 @@ async function claimName(unfinished: string, path: string): Promise<'created' | 
 
 async function* read(
   file: FileHandle,
-  key: string,
   range: ByteRange | undefined,
-  told: <T>(what: string, work: () => Promise<T>) => Promise<T>,
+  reading: <T>(work: () => Promise<T>) => Promise<T>,
 ): AsyncGenerator<Uint8Array> {
   try {
     const end = range?.to ?? Number.POSITIVE_INFINITY
     let position = range?.from ?? 0
     while (position < end) {
       const chunk = Buffer.allocUnsafe(Math.min(256 * 1024, end - position))
-      const { bytesRead } = await told(`can't read ${key}`, () => file.read(chunk, 0, chunk.length, position))
+      const { bytesRead } = await reading(() => file.read(chunk, 0, chunk.length, position))
       if (bytesRead === 0) return
       position += bytesRead
       yield chunk.subarray(0, bytesRead)
     }
   } finally {
-    await told(`can't read ${key}`, () => file.close())
+    await reading(() => file.close())
   }
 }
 

@@ -1,6 +1,8 @@
 // Patience: how long a gate asks, what it says meanwhile, and who may let it pass.
+
 import { expect, test } from 'vitest'
 import { execute, resume } from '../../src/engine/engine.ts'
+import { overrideThisGate } from '../../src/plan/override.ts'
 import type { Verdict } from '../../src/plan/types.ts'
 import { FakeCluster } from './fake-cluster.ts'
 import { gate, note, plan, stage, upgradeOf } from './plans.ts'
@@ -75,9 +77,15 @@ test('a gate that stays unwell pauses the run when the time limit is over, sayin
 })
 
 test('a remedy can let the gate pass: it names it', async () => {
-  const { outcome } = await overAnswers({ within: 0 }, ['gone'], 'go on:  dcosctl run resume --override GATE')
+  const { outcome } = await overAnswers({ within: 0 }, ['gone'], `go on:  ${overrideThisGate}`)
 
-  expect(outcome).toMatchObject({ stop: { remedy: 'go on:  dcosctl run resume --override gate' } })
+  expect(outcome).toMatchObject({ stop: { remedy: "go on:  dcosctl run resume --override gate --reason '…'" } })
+})
+
+test('a remedy keeps the name of a node that has GATE in it', async () => {
+  const remedy = 'look:  dcosctl node exec GATEWAY1 -- uptime'
+
+  expect((await overAnswers({ within: 0 }, ['gone'], remedy)).outcome).toMatchObject({ stop: { remedy } })
 })
 
 test('it journals what it sees only when that changes', async () => {

@@ -1,5 +1,5 @@
 // What is not as it should be, whatever the reason; and which of it follows from what.
-import { type Answer, knownNow, type Symptom } from '../cluster-status.ts'
+import { type Answer, knownNow, notRecovered, type Symptom } from '../cluster-status.ts'
 import { type ClusterEvidence, lookedAt, zookeeperServes } from './cause.ts'
 
 /** Each with what was seen; undefined while the answer may still come. */
@@ -14,7 +14,7 @@ export function symptomsOf(evidence: ClusterEvidence): ReadonlyMap<Symptom, stri
     note(`zookeeper:${name}`, zookeeper)
     note(`mesos:${name}`, mesos)
     note(`marathon:${name}`, marathon)
-    if (knownNow(mesos)?.includes('not recovered'))
+    if (knownNow(mesos)?.includes(notRecovered))
       found.set(`mesos:${name}`, `${name} has not recovered its registrar log`)
   }
   note('agents', agents)

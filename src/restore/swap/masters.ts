@@ -9,7 +9,7 @@ import { outputOf } from '../../ssh/output-of.ts'
 import { quote } from '../../ssh/quote.ts'
 import type { World } from '../../world/world.ts'
 import { stateFolderOf, swapFolderOf, swapTargetOn } from './places.ts'
-import { settledStateScript, settleScript, stateScript } from './scripts.ts'
+import { fencedMessage, settledStateScript, settleScript, stateScript } from './scripts.ts'
 
 /** Milliseconds. systemd kills a service after 90 s, and another script may have to end first. */
 const within = 310_000
@@ -64,7 +64,7 @@ export async function runOnMaster(
     within,
   })
   if (exit === 0) return stdout
-  if (stderr.includes('this master obeys run')) throw new Fenced(node, { what: `${node}: ${endOfOutput(stderr)}` })
+  if (stderr.includes(fencedMessage)) throw new Fenced(node, { what: `${node}: ${endOfOutput(stderr)}` })
   throw new ScriptFailed(node, exit, stderr, 'restoring its data', failedProgram)
 }
 

@@ -50,6 +50,9 @@ else
 fi
 sync`
 
+/** What the scripts print if a later run has taken over. */
+export const fencedMessage = 'this master obeys run'
+
 /**
  * One script at a time, and none of an earlier run: its token is lower than the one that this
  * master knows.
@@ -65,7 +68,7 @@ flock -w 150 9 || fail "another dcosctl has been working here for 150 s"
 seen='' by=''
 [ ! -e "$base/token" ] || read -r seen by <"$base/token" || :
 case $seen in '' | *[!0-9]*) seen=0;; esac
-[ "$seen" -le "$token" ] || fail "this master obeys run $by, whose token $seen is higher than our $token"
+[ "$seen" -le "$token" ] || fail "${fencedMessage} $by, whose token $seen is higher than our $token"
 [ "$seen" = "$token" ] || keep "$base/token" "$token $run"
 uptime() { read -r seconds rest </proc/uptime; echo "\${seconds%.*}"; }
 # Units of clients such as Kafka require that of a plain ZooKeeper. They would stop with it, and never start again.

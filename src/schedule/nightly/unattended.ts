@@ -44,8 +44,8 @@ async function keyTroubles(file: ClusterFile): Promise<readonly Trouble[]> {
 function noOpenKey({ identities }: SshTarget): string | undefined {
   if (identities.some(({ key }) => key !== undefined)) return undefined
   if (identities.length === 0) return 'there is no key file, and cron has no SSH agent'
-  const why = identities.map(({ file, unusable }) =>
-    unusable?.includes('is encrypted') ? `${file} has a passphrase, and cron has no SSH agent` : (unusable ?? file),
+  const why = identities.map(({ file, unusable, isEncrypted }) =>
+    isEncrypted ? `${file} has a passphrase, and cron has no SSH agent` : (unusable ?? file),
   )
   return why.join('; ')
 }

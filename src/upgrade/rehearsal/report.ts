@@ -4,6 +4,7 @@ import type { Report } from '../../cli/base-command.ts'
 import { counted, listSome } from '../../cluster/list-some.ts'
 import { visitParts } from '../../engine/plan-parts.ts'
 import type { RunState } from '../../engine/state.ts'
+import { offersOverride } from '../../plan/override.ts'
 import { ranges } from '../../plan/ranges.ts'
 import type { NodeName, Part, PartId } from '../../plan/types.ts'
 import { points, textColumns, wrap } from '../../plan/wrap.ts'
@@ -37,7 +38,7 @@ function problemsOf(parts: readonly Part[], node: NodeName | null, { steps, gate
       const { is, verdict } = gates.get(part) ?? {}
       if (is !== 'unwell' || !verdict) return
       // A rehearsal is not resumed, so nothing in it is overridden.
-      const remedy = verdict.remedy?.includes('--override') ? undefined : verdict.remedy
+      const remedy = offersOverride(verdict.remedy) ? undefined : verdict.remedy
       problems.push({
         part,
         node,
