@@ -11,6 +11,7 @@ import {
   wordsOf,
 } from './line.ts'
 import { marked, type ScheduleFacts } from './managed-file.ts'
+import { hangsAfterHours } from './nightly/previous-backup.ts'
 import { onCalendar } from './on-calendar.ts'
 
 export interface Schedule {
@@ -26,9 +27,6 @@ export interface ScheduleFile {
   readonly path: string
   readonly text: string
 }
-
-/** A backup that takes longer counts as hanging, for example on a dead NFS server. */
-export const hangsAfterHours = 24
 
 /** cron.d ignores names with dots (run-parts(8)). Cluster names have no underscores. */
 const slug = (cluster: string): string => cluster.replaceAll('.', '_')

@@ -2,8 +2,10 @@
 import { readFile } from 'node:fs/promises'
 import { DcosctlError } from '../../base/errors.ts'
 import { ageOf } from '../../config/duration.ts'
-import { hangsAfterHours } from '../files.ts'
 import type { LastBackup } from './record.ts'
+
+/** A backup that takes longer counts as hanging, for example on a dead NFS server. */
+export const hangsAfterHours = 24
 
 /** Boot id and start time tell apart processes with the same id (proc(5), /proc/PID/stat). */
 export async function processMark(pid: number): Promise<string | undefined> {
