@@ -1,14 +1,15 @@
 // A simulated store in memory, with a clock of its own. Its bytes can be read and changed behind its back.
 import { createHash } from 'node:crypto'
 import { gathered } from '../../src/store/bytes.ts'
-import { type Store, StoreError } from '../../src/store/store.ts'
+import { checkKey, type Store, StoreError } from '../../src/store/store.ts'
 
 export type MemoryStore = ReturnType<typeof memoryStore>
 
 export function memoryStore(where: string) {
   const objects = new Map<string, { bytes: Buffer; modified: Date }>()
   const state = { isDown: false, offMs: 0, unreadable: new Set<string>(), archived: new Set<string>() }
-  const reach = () => {
+  const reach = (...keys: readonly string[]) => {
+    for (const key of keys) checkKey(where, key)
     if (own.isDown) throw new StoreError('unreachable', where, 'it does not answer')
   }
   const write = (key: string, bytes: Buffer, modified = new Date(Date.now() + own.offMs)): void =>
@@ -16,13 +17,13 @@ export function memoryStore(where: string) {
   const store: Store = {
     where,
     async put(key, body) {
-      reach()
+      reach(key)
       const bytes = Buffer.concat(await gathered(body))
       write(key, bytes)
       return { bytes: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex') }
     },
     async get(key, range) {
-      reach()
+      reach(key)
       const found = objects.get(key)
       if (!found) throw new StoreError('not-found', where, `there is no ${key}`)
       if (own.unreadable.has(key)) throw new StoreError('denied', where, `${key} may not be read`)
@@ -33,16 +34,18 @@ export function memoryStore(where: string) {
     },
     async *list(prefix) {
       reach()
-      const listed = [...objects].filter(([key]) => key.startsWith(prefix)).sort(([a], [b]) => (a < b ? -1 : 1))
+      const listed = [...objects]
+        .filter(([key]) => key.startsWith(prefix))
+        .sort(([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
       for (const [key, { bytes, modified }] of listed)
         yield { key, bytes: bytes.length, modified, ...(own.archived.has(key) && { isInArchive: true }) }
     },
     async delete(keys) {
-      reach()
+      reach(...keys)
       for (const key of keys) objects.delete(key)
     },
     async createExclusive(key, bytes) {
-      reach()
+      reach(key)
       if (objects.has(key)) return 'exists'
       write(key, Buffer.from(bytes))
       return 'created'

@@ -18,17 +18,25 @@ interface StoreTraits {
   readonly keepsWritersApart?: boolean
   readonly listsUploads?: boolean
   readonly sortsWholeKeys?: boolean
+  /** Whether another process can open it. */
+  readonly isShared?: boolean
 }
 
 /**
- * @param fresh the address of an empty store, a new one for each test
+ * @param fresh the address of an empty store, a new one for each test; or the store itself, if it lives in this process
  */
 export function keepsThePromisesOfAStore(
   name: string,
-  fresh: () => Promise<StoreAddress>,
-  { many = 1100, keepsWritersApart = true, listsUploads = true, sortsWholeKeys = true }: StoreTraits = {},
+  fresh: () => Promise<StoreAddress | Store>,
+  {
+    many = 1100,
+    keepsWritersApart = true,
+    listsUploads = true,
+    sortsWholeKeys = true,
+    isShared = true,
+  }: StoreTraits = {},
 ): void {
-  const open = async () => openStore(await fresh())
+  const open = () => fresh().then(made => ('kind' in made ? openStore(made) : made))
 
   describe(`${name} keeps the promises of a store`, () => {
     test('what was put comes back, with its size and digest', async () => {
@@ -102,24 +110,26 @@ export function keepsThePromisesOfAStore(
       expect(String(await read(store, 'key'))).toBe('before')
     })
 
-    test('a process killed in mid-put leaves nothing visible, and what it left can be found and removed', async () => {
-      const address = await fresh()
-      const store = await openStore(address)
-      const putting = spawn(process.execPath, [child, JSON.stringify(address)], {
-        stdio: ['ignore', 'pipe', 'inherit'],
+    if (isShared)
+      test('a process killed in mid-put leaves nothing visible, and what it left can be found and removed', async () => {
+        const address = await fresh()
+        if (!('kind' in address)) throw new Error('No other process can open this store.')
+        const store = await openStore(address)
+        const putting = spawn(process.execPath, [child, JSON.stringify(address)], {
+          stdio: ['ignore', 'pipe', 'inherit'],
+        })
+        await event(putting.stdout, 'data') // it says when much has been sent
+
+        putting.kill('SIGKILL')
+        await event(putting, 'exit')
+
+        expect(await keys(store, '')).toEqual([])
+        await expect(store.get('backup/endless')).rejects.toMatchObject({ trouble: 'not-found' })
+        const left = await gathered(store.unfinished('backup/'))
+        expect(left.map(({ key }) => key.split('/')[0])).toEqual(listsUploads ? ['backup'] : [])
+        for (const { discard } of left) await discard()
+        expect(await gathered(store.unfinished(''))).toEqual([])
       })
-      await event(putting.stdout, 'data') // it says when much has been sent
-
-      putting.kill('SIGKILL')
-      await event(putting, 'exit')
-
-      expect(await keys(store, '')).toEqual([])
-      await expect(store.get('backup/endless')).rejects.toMatchObject({ trouble: 'not-found' })
-      const left = await gathered(store.unfinished('backup/'))
-      expect(left.map(({ key }) => key.split('/')[0])).toEqual(listsUploads ? ['backup'] : [])
-      for (const { discard } of left) await discard()
-      expect(await gathered(store.unfinished(''))).toEqual([])
-    })
 
     test('an object that is not there says so at once', async () => {
       const store = await open()
