@@ -2,6 +2,7 @@
 import { because } from '../base/errors.ts'
 import { mainStore } from '../config/schema.ts'
 import { toStderr } from '../output/terminal.ts'
+import { foldText } from '../plan/wrap.ts'
 import { backupFolder } from '../store/backup-folder.ts'
 import { findNewest } from '../store/catalog.ts'
 import { isBackupId, manifestName } from '../store/manifest.ts'
@@ -30,9 +31,11 @@ export async function locateBackup(world: WithStore, backup = 'latest', store?: 
   const found = backup === 'latest' ? await findLatest(world) : await findNamed(world, backup)
   if (!found) return { backup, store }
   const why = found.mainError === undefined ? 'lacks it' : `can't be read (${because(found.mainError)})`
-  toStderr(`Using ${found.backup} from store ${found.store}, as with --store ${found.store}: ${mainStore} ${why}.\n`)
+  say(`Using ${found.backup} from store ${found.store}, as with --store ${found.store}: ${mainStore} ${why}.`)
   return { backup: found.backup, store: found.store, isMainDown: found.mainError !== undefined }
 }
+
+const say = (text: string): void => toStderr(`${foldText(text).join('\n')}\n`)
 
 interface Elsewhere {
   readonly backup: string
@@ -45,7 +48,7 @@ async function findLatest(world: WithStore): Promise<Elsewhere | undefined> {
     attempt(catalogOf(world).then(async catalog => ({ catalog, newest: await findNewest(catalog) }))),
     ...copyNames(world).map(async store => {
       const { value, error } = await attempt(catalogOf(inStore(world, store)).then(findNewestGood))
-      if (!value) toStderr(`Warning: store ${store} may have a newer backup, but can't be read: ${because(error)}.\n`)
+      if (!value) say(`Warning: store ${store} may have a newer backup, but can't be read: ${because(error)}.`)
       return value?.newest ? [{ store, backup: value.newest.backup, takenAt: value.newest.takenAt }] : []
     }),
   ])

@@ -1,32 +1,33 @@
 // Shows backups: a table of all, or the details of one.
 
-import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { table } from '../cli/table.ts'
 import { counted } from '../cluster/list-some.ts'
 import { ageOf } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized } from '../output/one-line.ts'
-import { textColumns, wrap } from '../plan/wrap.ts'
-import type { Assessment } from '../store/assessment.ts'
+import { foldText } from '../plan/wrap.ts'
+import { type Assessment, isFlawedButRestorable } from '../store/assessment.ts'
 import type { AssessedBackup, Backups } from '../store/catalog.ts'
 import type { Content } from '../store/content.ts'
 import { sayGaps } from '../store/gaps.ts'
 import type { Manifest } from '../store/manifest.ts'
+import { isAheadOfStore } from '../store/order.ts'
 import { saySigned } from '../store/signed.ts'
-import type { SeenRecord } from '../store/verified.ts'
-import { highestOf } from '../store/verified-after.ts'
-import { restoresCell, sayIncompleteLogs, sayLimits, sayRestorable } from './restorable-text.ts'
+import { failedObjects, highestOf } from '../store/verified-after.ts'
+import { explainRestoresCell, restoresCell, sayIncompleteLogs, sayRestorable } from './restorable-text.ts'
 
 /** How far it was verified when it was taken. */
 const levelOf = ({ levels }: Manifest): string => (levels.stored ? 'stored' : 'decoded')
 
 /** What later verifications found; undefined if there were none. */
-function latestVerification(verified: SeenRecord | undefined): string | undefined {
+function latestVerification(backup: AssessedBackup): string | undefined {
+  const { verified, verification } = backup
   if (!verified) return undefined
   const { failed, signed } = verified
   // Signing a backup of 0.1 does not sign what was recorded about it.
   const doubt = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
   const who = signed.by === 'trusted' ? '' : doubt
+  if (verification?.failed && isFlawedButRestorable(backup)) return `data intact ${verification.failed.at.slice(0, 10)}`
   if (failed) return `DAMAGED ${failed.at.slice(0, 10)} (${failed.level})${who}`
   const highest = highestOf(verified)
   return highest && `${highest.level} ${highest.at.slice(0, 10)}${who}`
@@ -47,14 +48,25 @@ export const assessmentJson = ({ problem, damaged, restores, takenAt, misdated }
 })
 
 /** Damage and wrong clocks. Signatures have lines of their own. */
-function sayProblems({ backup, problem, misdated, finished }: Assessment): readonly string[] {
+function sayProblems(assessed: AssessedBackup): readonly string[] {
+  const { backup, problem, misdated, finished } = assessed
   const lines = [
     ...(problem?.kind === 'damaged' ? [`Damaged: ${backup}: ${problem.why}`] : []),
     ...(misdated
       ? [`Wrongly dated: ${backup}: a clock was wrong. The store received it at ${finished.slice(0, 16)}Z`]
       : []),
   ]
-  return lines.flatMap(line => wrap(withoutLineBreaks(line), textColumns, '  '))
+  const stillRestores = isFlawedButRestorable(assessed)
+    ? '. It can be restored, but does not count as a good backup.'
+    : ''
+  return lines.map((line, at) => (at === lines.length - 1 ? line + stillRestores : line))
+}
+
+/** Of the newest backup only: a clock that was set right since is no news. */
+function sayStoreClock(newest: AssessedBackup | undefined): readonly string[] {
+  if (!newest || newest.misdated || !isAheadOfStore(newest)) return []
+  const behind = ageOf(newest.written, newest.takenAt, 1)
+  return [`The store's clock was ${behind} behind that of the newest backup. Compare the clocks:  timedatectl`]
 }
 
 export function backupTable({ assessed, archived, damaged, foreign, leftovers }: Backups, now: Date): string {
@@ -64,30 +76,33 @@ export function backupTable({ assessed, archived, damaged, foreign, leftovers }:
     sayBytes(bytesOf(one.manifest)),
     restoresCell(one),
     [
-      one.lost.length > 0 ? 'DAMAGED' : (latestVerification(one.verified) ?? levelOf(one.manifest)),
+      one.lost.length > 0 ? 'DAMAGED' : (latestVerification(one) ?? levelOf(one.manifest)),
       one.manifest.encryption === 'none' ? 'not encrypted' : 'encrypted',
       ...(one.hasArchivedObjects ? ['archived'] : []),
     ].join(', '),
   ])
-  const lines =
+  const head =
     rows.length > 0
-      ? [table(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)]
-      : [archived.length > 0 ? 'No backup can be read.' : 'There are no backups.']
+      ? table(['backup', 'age', 'size', 'restores', 'verified'], rows, [23, 12, 10, 8], false)
+      : archived.length > 0
+        ? 'No backup can be read.'
+        : 'There are no backups.'
+  const lines: string[] = []
   const newest = assessed.at(-1)?.finished
   if (newest !== undefined && now.getTime() - Date.parse(newest) > twoDays)
     lines.push(`No backup for ${ageOf(newest, now, 1)}. See why:  dcosctl backup schedule show`)
-  lines.push(...assessed.flatMap(({ manifest }) => sayGaps(manifest)).flatMap(gap => wrap(gap, textColumns, '  ')))
-  lines.push(...limitLines(assessed), ...signerLines(assessed))
+  lines.push(...assessed.flatMap(({ manifest }) => sayGaps(manifest)))
+  lines.push(...new Set(assessed.flatMap(explainRestoresCell)), ...signerLines(assessed))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
   for (const { backup, why } of damaged) lines.push(`Damaged: ${backup}: ${why}`)
-  lines.push(...assessed.flatMap(sayProblems))
+  lines.push(...assessed.flatMap(sayProblems), ...sayStoreClock(assessed.at(-1)))
   for (const { backup, clusterId } of foreign) lines.push(`From another cluster: ${backup} (${clusterId})`)
   for (const { backup, lastWrite, bytes } of leftovers) {
     lines.push(
       `Incomplete: ${backup}, interrupted or still being written (${sayBytes(bytes)}, last write ${ageOf(lastWrite, now, 1)} ago)`,
     )
   }
-  return lines.join('\n')
+  return [head, ...lines.flatMap(foldText)].join('\n')
 }
 
 /** Older backups don't name their keys. */
@@ -96,31 +111,20 @@ function sayRecipients({ objects }: Manifest): string {
   return keys.length > 0 ? `encrypted for ${keys.join(', ')}` : 'encrypted with age'
 }
 
-/** Explains the `restores` column, once for each reason. */
-const limitLines = (backups: readonly AssessedBackup[]): readonly string[] => [
-  ...new Set(
-    backups.flatMap(backup => {
-      const cell = restoresCell(backup)
-      return cell === 'all'
-        ? []
-        : sayLimits(backup.restores).map(limit => wrap(`${cell}: ${limit}`, textColumns, '  ').join('\n'))
-    }),
-  ),
-]
-
 /** One line for each signer; untrusted ones come with the names of their backups. */
 function signerLines(assessed: readonly AssessedBackup[]): readonly string[] {
   const bySaying = Map.groupBy(assessed, ({ signed }) => saySigned(signed))
-  return [...bySaying].map(([says, backups]) => {
+  return [...bySaying].flatMap(([says, backups]) => {
     const isTrusted = backups.every(({ signed }) => signed.by === 'trusted')
     const which = isTrusted ? counted(backups.length, 'backup') : backups.map(({ backup }) => backup).join(', ')
     const isUnsigned = backups.some(({ signed }) => signed.by === 'nobody')
-    return `${capitalized(says)}: ${which}${isUnsigned ? "\n  if they are yours, sign them:  dcosctl backup sign --all --reason '…'" : ''}`
+    const advice = isUnsigned ? ["  if they are yours, sign them:  dcosctl backup sign --all --reason '…'"] : []
+    return [`${capitalized(says)}: ${which}`, ...advice]
   })
 }
 
 export function backupText(assessed: AssessedBackup): string {
-  const { manifest, signed, verified } = assessed
+  const { manifest, signed } = assessed
   const { backup, cluster, host, started, finished, encryption, objects, absent } = manifest
   const rows = objects.map(({ name, bytes, plainBytes, level }) => [
     sayBytes(bytes),
@@ -129,28 +133,43 @@ export function backupText(assessed: AssessedBackup): string {
     name,
   ])
   const missing = absent.map(({ what, why }) => [what, why])
-  return [
+  const lines = [
     `Backup ${backup} of ${cluster.name} (${cluster.id})`,
-    `taken ${started} to ${finished} by ${host}, ${encryption === 'none' ? 'not encrypted' : sayRecipients(manifest)}`,
+    `taken ${started} to ${finished} by ${host}`,
+    encryption === 'none' ? 'not encrypted' : sayRecipients(manifest),
     saySigned(signed),
-    ...[...objects.flatMap(({ content }) => facts(content)), ...verifiedLines(verified)].map(withoutLineBreaks),
+    ...objects.flatMap(({ content }) => facts(content)),
+    ...verifiedLines(assessed),
     ...sayProblems(assessed),
     ...sayRestorable(assessed),
     ...sayIncompleteLogs(manifest),
+  ]
+  return [
+    ...lines.flatMap(foldText),
     '',
     table(['stored', 'original', 'verified', 'object'], rows, [11, 11, 8], false),
     ...(missing.length > 0 ? ['', 'Not included:', table(['what', 'why'], missing, [24], false)] : []),
   ].join('\n')
 }
 
-function verifiedLines(verified: SeenRecord | undefined): readonly string[] {
+/** Whether the line "Damaged" says all that the record of the verification does. */
+function isSaidAsProblem({ verification, signed, lost, manifest }: AssessedBackup): boolean {
+  if (!verification?.failed || signed.by === 'bad-signature') return false
+  const failed = failedObjects(verification.failed.why, manifest)
+  return lost.length === 0 || (failed.length > 0 && failed.every(name => lost.some(({ object }) => object === name)))
+}
+
+function verifiedLines(assessed: AssessedBackup): readonly string[] {
+  const { verified } = assessed
   if (!verified) return []
   const reached = Object.entries(verified.reached).map(([level, at]) => `${level} ${at}`)
   const { failed, signed } = verified
   return [
     ...(signed.by === 'trusted' ? [] : [`The verification below is ${saySigned(signed)}:`]),
     ...(reached.length > 0 ? [`Verified: ${reached.join(', ')}`] : []),
-    ...(failed ? [`DAMAGED, found at ${failed.at} (${failed.level}): ${failed.why}`] : []),
+    ...(failed && !isSaidAsProblem(assessed)
+      ? [`DAMAGED, found at ${failed.at} (${failed.level}): ${failed.why}`]
+      : []),
   ]
 }
 

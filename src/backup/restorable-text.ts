@@ -1,12 +1,13 @@
 // Says what a backup can restore, in sentences and in a table cell.
 
-import { listAll } from '../cluster/list-some.ts'
+import { listAll, listSome } from '../cluster/list-some.ts'
 import { capitalized, oneLine } from '../output/one-line.ts'
 import type { Assessment, Evidence, Restores } from '../store/assessment.ts'
 import type { Manifest } from '../store/manifest.ts'
 import {
   incompleteLogs,
   membersIn,
+  objectsFor,
   type Restorable,
   repairLogs,
   restorableLogs,
@@ -65,6 +66,19 @@ export function restoresCell(backup: Assessment & Evidence): string {
   const needed = restores.filter(({ what }) => what !== 'metronome')
   if (needed.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
   return needed.every(({ can }) => can === 'yes') ? 'all' : versionsIn(manifest).join(', ') || '?'
+}
+
+/** A line for each reason why the cell is not `all`. Gaps have lines of their own. */
+export function explainRestoresCell(backup: Assessment & Evidence): readonly string[] {
+  const { manifest, restores, damaged } = backup
+  const cell = restoresCell(backup)
+  if (cell === 'all') return []
+  const needed = restores.flatMap(({ what }) => objectsFor(manifest, what).map(({ name }) => name))
+  const others = damaged.filter(name => !needed.includes(name))
+  const beside = `${listSome(others)} ${others.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
+  return [...sayLimits(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])].map(
+    reason => `${cell}: ${reason}`,
+  )
 }
 
 /** What is wrong with the replicated logs, whatever the masters run now; usually nothing. */

@@ -4,7 +4,7 @@ import { because, DcosctlError, remedyOf, wrongUsage } from '../base/errors.ts'
 import type { Report } from '../cli/base-command.ts'
 import { mainStore } from '../config/schema.ts'
 import { progressLine } from '../output/progress-line.ts'
-import { points, textColumns, wrap } from '../plan/wrap.ts'
+import { foldText, points } from '../plan/wrap.ts'
 import type { PruneRules } from '../prune/decide.ts'
 import { pruneRulesOf } from '../prune/read-back.ts'
 import type { AssessedBackup, Backups } from '../store/catalog.ts'
@@ -18,7 +18,7 @@ import { catalogOf } from '../survey/newest-backup.ts'
 import { recordDamage } from '../verify/record-damage.ts'
 import { adviceFor, copyNames, inStore, storeNameOf, storeNames } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
-import { describeLosses, findLostBackup, forgetLoss, recordWritten } from './lost.ts'
+import { describeFoundLosses, findLostBackup, findLostBackups, forgetLoss, recordWritten } from './lost.ts'
 import { missingBackups, missingRestoreRecords } from './missing.ts'
 import { readWritten, updateWritten } from './written.ts'
 
@@ -102,7 +102,7 @@ export async function copyMissing(
       'add one:  copies: { offsite: { directory: /mnt/offsite } }',
     )
   const isChosen = flags.from !== undefined
-  const losses = isChosen ? [] : await describeLosses(world)
+  const lost = isChosen ? [] : await findLostBackups(world)
   const results = isChosen ? [] : [...(await catchUpMain(world, copyNames(world), { plan }))]
   const source = await backupsInStore(world, from)
   for (const to of storeNames(world).filter(name => name !== from)) {
@@ -111,15 +111,18 @@ export async function copyMissing(
     results.push(...copied)
   }
 
+  const losses = await describeFoundLosses(world, lost, ({ store, backup }) =>
+    results.some(one => one.to === store && one.backup === backup && one.status !== 'failed'),
+  )
   const lines = [
-    ...losses.flatMap(({ says, next }) => [...wrap(`Warning: ${says}`, textColumns, '  '), ...points(next)]),
+    ...losses.flatMap(({ says, next }) => [...foldText(`Warning: ${says}`), ...points(next)]),
     ...results.flatMap(({ status, backup, to }) =>
       status === 'failed' ? [] : `${plan ? 'Would copy' : 'Copied'} ${backup} to ${to}.`,
     ),
     ...(results.length === 0 ? [`There is nothing to copy from ${from}.`] : []),
-    ...[...problemsIn(source)].map(([backup, why]) => `${backup} is not copied: ${why}.`),
+    ...[...problemsIn(source)].flatMap(([backup, why]) => foldText(`${backup} is not copied: ${why}.`)),
     ...(source.assessed.some(({ signed }) => signed.by === 'nobody')
-      ? [adviceFor(from, "If they are yours, sign them:  dcosctl backup sign --all --reason '…'")]
+      ? foldText(adviceFor(from, "If they are yours, sign them:  dcosctl backup sign --all --reason '…'"))
       : []),
   ]
   const { what, next } = sayFailedCopies(results)

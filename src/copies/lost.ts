@@ -79,7 +79,12 @@ export interface StoreProblem {
   readonly next: readonly string[]
 }
 
-export async function describeLoss(world: WithStore, { backup, isHidden }: LostBackup): Promise<StoreProblem> {
+/** @param isBeingFilled then only the advice about the cause is left */
+export async function describeLoss(
+  world: WithStore,
+  { backup, isHidden }: LostBackup,
+  isBeingFilled = false,
+): Promise<StoreProblem> {
   const [store, name] = [await world.store(), storeNameOf(world)]
   const place = copyNames(world).length > 0 ? `store ${name} (${store.where})` : store.where
   const says = `Backup ${backup}, which this host wrote, is no longer in ${place}.`
@@ -91,6 +96,10 @@ export async function describeLoss(world: WithStore, { backup, isHidden }: LostB
   const isDirectory = 'directory' in (storeSettings(world) ?? {})
   const hint = await findDeletedBackupsHint(store)
   const [other] = storeNames(world).filter(each => each !== name)
+  const repairs = [
+    ...(other === undefined ? [] : [`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
+    adviceFor(name, `if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`),
+  ]
   return {
     says: [says, ...(isDirectory ? ['Is it mounted?'] : []), ...(hint ? [hint.says] : [])].join(' '),
     next: [
@@ -98,18 +107,34 @@ export async function describeLoss(world: WithStore, { backup, isHidden }: LostB
         ? [`if it is a share, mount it; see what is there now:  findmnt -T ${quoteIfNeeded(store.where)}`]
         : []),
       ...(hint ? [hint.next] : []),
-      ...(other === undefined ? [] : [`if the store was emptied, fill it again:  dcosctl backup copy --from ${other}`]),
-      adviceFor(name, `if the backup is gone for good, say so:  dcosctl backup remove ${backup} --reason '…'`),
+      ...(isBeingFilled ? [] : repairs),
     ],
   }
 }
 
+interface FoundLoss extends LostBackup {
+  readonly store: string
+}
+
 /** Lists no store that has lost nothing. One that does not answer is left out. */
-export async function describeLosses(world: WithStore, names = storeNames(world)): Promise<readonly StoreProblem[]> {
-  const describe = async (one: WithStore) => {
-    const loss = await findLostBackup(one)
-    return loss ? [await describeLoss(one, loss)] : []
-  }
-  const found = names.map(name => withStoreTimeLimit(describe(inStore(world, name))).catch(() => []))
+export async function findLostBackups(world: WithStore, names = storeNames(world)): Promise<readonly FoundLoss[]> {
+  const found = names.map(async store => {
+    const loss = await withStoreTimeLimit(findLostBackup(inStore(world, store))).catch(() => undefined)
+    return loss ? [{ ...loss, store }] : []
+  })
   return (await Promise.all(found)).flat()
 }
+
+export async function describeFoundLosses(
+  world: WithStore,
+  losses: readonly FoundLoss[],
+  isBeingFilled: (loss: FoundLoss) => boolean = () => false,
+): Promise<readonly StoreProblem[]> {
+  const described = losses.map(loss =>
+    withStoreTimeLimit(describeLoss(inStore(world, loss.store), loss, isBeingFilled(loss))).catch(() => []),
+  )
+  return (await Promise.all(described)).flat()
+}
+
+export const describeLosses = async (world: WithStore, names?: readonly string[]): Promise<readonly StoreProblem[]> =>
+  describeFoundLosses(world, await findLostBackups(world, names))

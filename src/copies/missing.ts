@@ -10,7 +10,9 @@ export function missingBackups(
   rules: PruneRules | undefined,
   now: Date,
 ): readonly AssessedBackup[] {
-  const present = new Set([...to.assessed.filter(({ problem }) => !problem), ...to.archived].map(one => one.backup))
+  // One that is only wrongly dated there has the same bytes: nobody should remove it to make room for them.
+  const intact = to.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
+  const present = new Set([...intact, ...to.archived].map(one => one.backup))
   const missing = from.assessed.filter(one => !one.problem && !present.has(one.backup) && !one.hasArchivedObjects)
   const names = new Set(missing.map(({ backup }) => backup))
   const afterwards = [...to.assessed.filter(({ backup }) => !names.has(backup)), ...missing]

@@ -20,6 +20,7 @@ export async function planRemoveOrForget(world: World, backup: string, reason: s
   return {
     plan: removeBackupPlan({ store, cluster, backup, manifest: noDigest, by: whoami().user, reason }),
     preview: `${backup} is no longer in ${store}.\nIt will not be reported as lost any more.\n`,
+    warning: '',
   }
 }
 

@@ -5,7 +5,7 @@ import { ageOf } from '../config/duration.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
 import { factsOf, installedFor } from '../schedule/installed.ts'
 import { scheduleProblems } from '../schedule/show.ts'
-import { assessBackup } from '../store/assessment.ts'
+import { assessBackup, isFlawedButRestorable } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
 import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { findEarlier, findNewestGood } from '../store/newest-good.ts'
@@ -36,14 +36,25 @@ export interface BackupStatus {
   /** If there is none in a bucket that keeps old versions. */
   readonly deletedHint?: DeletedBackupsHint | undefined
   /** Newer backups that don't count, and why. */
-  readonly passedOver: readonly { readonly backup: string; readonly why: string; readonly details?: string }[]
+  readonly passedOver: readonly {
+    readonly backup: string
+    readonly why: string
+    readonly details?: string
+    /** All of its data is intact and trusted. */
+    readonly isRestorable?: true
+  }[]
 }
 
 /** Reads only manifests and verification records. @param versions of DC/OS on the masters */
 export async function backupStatus(world: World, versions: Promise<readonly string[]>): Promise<BackupStatus> {
   const catalog = await catalogOf(world)
   const { newest, passedOver } = await findNewestGood(catalog)
-  const others = passedOver.map(({ backup, brief, why }) => ({ backup, why: brief, details: why }))
+  const others = passedOver.map(({ backup, brief, why, assessed }) => ({
+    backup,
+    why: brief,
+    details: why,
+    ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
+  }))
   const apps = appsIn(newest ? [newest] : passedOver.flatMap(({ assessed }) => assessed ?? []).slice(0, 1))
   if (!newest)
     return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await world.store()) }
@@ -78,12 +89,17 @@ export function sayBackups({ newest, passedOver, deletedHint }: BackupStatus, no
     : passedOver.length > 0
       ? 'no good one'
       : 'none'
-  const bad = [...Map.groupBy(passedOver, ({ why }) => why)].map(([why, those]) => `${those.length} ${why}`)
+  const count = (label: string, some: BackupStatus['passedOver']) => {
+    const counts = [...Map.groupBy(some, ({ why }) => why)].map(([why, those]) => `${those.length} ${why}`)
+    return some.length > 0 ? [`${label}: ${counts.join(', ')}`] : []
+  }
+  const { restorable = [], other = [] } = Object.groupBy(passedOver, one => (one.isRestorable ? 'restorable' : 'other'))
   return [
     found,
     ...(newest?.limits ?? []),
     ...(deletedHint ? [deletedHint.says] : []),
-    ...(bad.length > 0 ? [`${newest ? 'Newer, but not usable' : 'Not usable'}: ${bad.join(', ')}`] : []),
+    ...count(newest ? 'Newer, but not usable' : 'Not usable', other),
+    ...count(newest ? 'Newer and restorable, but not good' : 'Restorable, but not good', restorable),
   ]
 }
 

@@ -25,6 +25,8 @@ export interface CheckResult extends Omit<Verdict, 'well' | 'remedy'> {
   readonly healthy: boolean
   /** What to do; null if nothing is wrong, or if nobody knows. */
   readonly remedy: string | null
+  /** The points of a `remedy` that has several. */
+  readonly next?: readonly string[]
   /** The id of the cause that explains why it failed. */
   readonly cause?: string
   readonly source: string

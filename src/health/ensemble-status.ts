@@ -25,7 +25,7 @@ import { causeLines, remediesOf } from './causes/say-causes.ts'
 import { type Answer, type Cause, knownNow } from './cluster-status.ts'
 import { sayOr } from './status-page.ts'
 import { lockOf } from './status-parts.ts'
-import { sayStores, storeProblems } from './store-status.ts'
+import { sayStores, storeProblems, withNewestElsewhere } from './store-status.ts'
 import { largestTree } from './znodes-lost.ts'
 
 interface MemberRow {
@@ -104,7 +104,11 @@ export function ensemblePage(
     ),
     ...paragraph(
       'Backup',
-      sayOr(backup, backups => sayBackups(backups, now), now),
+      withNewestElsewhere(
+        sayOr(backup, backups => sayBackups(backups, now), now),
+        stores,
+        now,
+      ),
     ),
     ...paragraph('Stores', [...sayStores(stores, now), ...storeProblems(stores).map(({ says }) => says)]),
     ...paragraph('Nightly', sayOr(nightly, sayNightly, now)),

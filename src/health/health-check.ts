@@ -9,7 +9,14 @@ export type Category = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 
 export interface Finding extends Verdict {
   /** Where this one is milder than the check's `severity`. */
   readonly severity?: Severity
+  /** The points of a `remedy` that has several. */
+  readonly next?: readonly string[]
 }
+
+export const remedies = (next: readonly string[]): Pick<Finding, 'remedy' | 'next'> => ({
+  remedy: next.join('; '),
+  next,
+})
 
 export interface HealthCheck {
   readonly id: string

@@ -47,10 +47,12 @@ export function findingsPage(checks: readonly CheckResult[], least: Severity, co
   ].join('\n')
 }
 
+const adviceOf = ({ remedy, next }: CheckResult): readonly string[] => (remedy ? (next ?? [remedy]) : [])
+
 /** For findings that don't make the command fail. Empty if there are none. */
 export function mildAdvice(checks: readonly CheckResult[], least: Severity, heading: string): readonly string[] {
-  const todo = checks.flatMap(({ id, severity, remedy }) =>
-    remedy === null || isAtLeast(severity, least) ? [] : [`${id}: ${remedy}`],
+  const todo = checks.flatMap(check =>
+    isAtLeast(check.severity, least) ? [] : adviceOf(check).map(point => `${check.id}: ${point}`),
   )
   return todo.length > 0 ? [heading, ...points(todo), ''] : []
 }
@@ -68,10 +70,7 @@ export function checkFailure(
   const full = causes.filter(({ id }) => fullDiskCauses.includes(id)).flatMap(({ nodes }) => nodes)
   if (wrong.length + full.length === 0) return undefined
   // A check that got no answer in time knows no remedy.
-  const remedies = new Set([
-    ...remediesOf(causes),
-    ...wrong.flatMap(({ remedy, cause }) => (remedy && !cause ? [remedy] : [])),
-  ])
+  const remedies = new Set([...remediesOf(causes), ...wrong.flatMap(check => (check.cause ? [] : adviceOf(check)))])
   // Errors send people to these checks, where they are already.
   const here = ['', ...checks.map(({ id }) => ` ${id}`)].map(id => `:  dcosctl check${id}`)
   const next = [...[...remedies].filter(remedy => !here.some(end => remedy.endsWith(end))), ...advice]

@@ -8,7 +8,7 @@ import { sayCauses } from './causes/say-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import { cellNow as cell, sayOr } from './status-page.ts'
 import { masterTroubles, sayAgents, sayApps, sayQuorum } from './status-words.ts'
-import { sayStores } from './store-status.ts'
+import { sayStores, withNewestElsewhere } from './store-status.ts'
 
 /** For a page that cron writes, on a wall. */
 const reloadsAfterSeconds = 60
@@ -20,6 +20,11 @@ export function statusHtml(status: ClusterStatus, now: Date): string {
   ])
   const troubles = [...masterTroubles(masters, now, causes), ...(lostLogs.length > 0 ? [sayLostLogs(lostLogs)] : [])]
   const wrong = sayCauses(causes).map(says => html`<p class="bad"><b>${says}</b></p>`)
+  const backups = withNewestElsewhere(
+    sayOr(status.backup, backup => sayBackups(backup, now), now),
+    status.stores,
+    now,
+  )
   return htmlPage(
     `${cluster.name}: status`,
     html`<h1>DC/OS cluster ${cluster.name}</h1>
@@ -34,7 +39,7 @@ ${htmlFacts([
   ['Agents', sayOr(status.agents, sayAgents, now)],
   ['Apps', sayOr(status.apps, sayApps, now)],
   ['Run', sayOr(status.lock, lock => [lock ?? 'none'], now)],
-  ['Backup', [...sayOr(status.backup, backup => sayBackups(backup, now), now), ...sayStores(status.stores, now)]],
+  ['Backup', [...backups, ...sayStores(status.stores, now)]],
   ['Nightly', sayOr(status.nightly, sayNightly, now)],
 ])}`,
     reloadsAfterSeconds,

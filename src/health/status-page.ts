@@ -9,7 +9,7 @@ import { paragraph, sayBackups, sayNightly } from './backup-status.ts'
 import { causeLines } from './causes/say-causes.ts'
 import type { Answer, ClusterStatus } from './cluster-status.ts'
 import { masterTroubles, type Said, sayAgents, sayApps, sayChecks, sayQuorum } from './status-words.ts'
-import { sayStores } from './store-status.ts'
+import { sayStores, withNewestElsewhere } from './store-status.ts'
 
 /** Lines that belong together. */
 export interface StatusBlock {
@@ -48,7 +48,16 @@ export function statusBlocks(
     say('Agents', agents, sayAgents),
     say('Apps', apps, sayApps),
     say('Run', lock, held => [held ?? 'none']),
-    say('Backup', backup, backups => sayBackups(backups, now)),
+    shrinking(
+      paragraph(
+        'Backup',
+        withNewestElsewhere(
+          sayOr(backup, backups => sayBackups(backups, now), now),
+          status.stores,
+          now,
+        ),
+      ),
+    ),
     shrinking(paragraph('Stores', sayStores(status.stores, now))),
     say('Nightly', nightly, sayNightly),
     ...(checks ? [say('Checks', checks, checked => sayChecks(checked, now))] : []),

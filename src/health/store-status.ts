@@ -12,6 +12,26 @@ export const storeProblems = (
     problem && (name !== mainStore || problem.kind !== 'unreachable') ? problem : [],
   )
 
+/**
+ * The paragraph "Backup". It begins with the backup that `latest` names, also if only another store has that.
+ * @param ofMain what is said of the main store
+ */
+export function withNewestElsewhere(
+  ofMain: readonly string[],
+  stores: Answer<readonly StoreState[]> | undefined,
+  now: Date,
+): readonly string[] {
+  const [main, ...copies] = (stores && knownNow(stores)) ?? []
+  const finishedMs = ({ newest }: StoreState) => (newest ? Date.parse(newest.finished) : 0)
+  // Without a problem, what the main store lacks was removed from it on purpose.
+  if (!main?.problem) return ofMain
+  const { name, newest } = copies.reduce((one, other) => (finishedMs(other) > finishedMs(one) ? other : one), main)
+  if (name === mainStore || !newest || newest.backup === main.newest?.backup) return ofMain
+  const [first, ...rest] = ofMain
+  const elsewhere = `${newest.backup}, ${ageOf(newest.finished, now)} old, in store ${name}`
+  return [elsewhere, `In ${mainStore}: ${first}`, ...rest]
+}
+
 /** Nothing about an only store that is as it should be: `sayBackups` says it all. */
 export function sayStores(stores: Answer<readonly StoreState[]> | undefined, now: Date): readonly string[] {
   const states = (stores && knownNow(stores)) ?? []

@@ -27,6 +27,12 @@ export function foldLine(line: string, columns = textColumns): readonly string[]
   return [...wrap(line.slice(0, command), columns, '    '), `      ${line.slice(command).trim()}`]
 }
 
+/** For a line of a report that begins at the margin. */
+export function foldText(text: string): readonly string[] {
+  const line = withoutLineBreaks(text)
+  return line.includes(':  ') ? foldLine(line) : wrap(line, textColumns, '  ')
+}
+
 /** Below `Try this:`, a point each. */
 export const points = (advice: readonly string[], columns = textColumns): readonly string[] =>
   advice.flatMap(each => foldLine(`  * ${withoutLineBreaks(each)}`, columns))

@@ -5,18 +5,21 @@ import { backupText } from '../backup/report.ts'
 import { DcosctlError } from '../base/errors.ts'
 import { whoami } from '../cli/whoami.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
+import { foldText } from '../plan/wrap.ts'
 import { manifestFileDigest } from '../store/backup-folder.ts'
 import { readManifest } from '../store/backups.ts'
-import { findNewestGood } from '../store/newest-good.ts'
+import { shrinking } from '../store/shrunk.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
+import { adviceFor, storeNameOf } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
+import { describeRemoval } from './describe-removal.ts'
 
-/** `preview` describes the backup to remove. @throws DcosctlError CHECK_FAILED, REFUSED */
+/** `preview` describes the backup to remove; `warning` is empty if others do as well. @throws DcosctlError CHECK_FAILED, REFUSED */
 export async function planRemove(
   world: World,
   named: string,
   reason: string,
-): Promise<{ readonly plan: DcosPlan; readonly preview: string }> {
+): Promise<{ readonly plan: DcosPlan; readonly preview: string; readonly warning: string }> {
   const store = await world.store()
   const { cluster } = world.file
   const backup = await chosenName(world, named)
@@ -29,14 +32,19 @@ export async function planRemove(
     })
   }
   const plan = removeBackupPlan({ store: store.where, cluster, backup, manifest: digest, by: whoami().user, reason })
-  if (!('manifest' in seen)) return { plan, preview: `${backup} is damaged: ${seen.problem}\n` }
-  const catalog = await catalogOf(world)
-  const [entry, { newest }] = [await catalog.get(backup), await findNewestGood(catalog)]
-  const warning =
-    newest?.backup === backup
-      ? '\nThis is the NEWEST backup that can be trusted. Take another one first:  dcosctl backup\n'
-      : ''
-  return { plan, preview: `${entry?.is === 'whole' ? backupText(entry) : backup}\n${warning}` }
+  if (!('manifest' in seen)) return { plan, preview: `${backup} is damaged: ${seen.problem}\n`, warning: '' }
+  const { assessed } = await (await catalogOf(world)).all()
+  const entry = assessed.find(one => one.backup === backup)
+  const losses = entry ? describeRemoval(entry, assessed, world.file.checks.limits[shrinking.id], new Date()) : []
+  const lines =
+    losses.length > 0
+      ? [`Warning: ${losses.join(' ')}`, adviceFor(storeNameOf(world), 'See what is left:  dcosctl backup list')]
+      : []
+  const warning = lines
+    .flatMap(foldText)
+    .map(line => `${line}\n`)
+    .join('')
+  return { plan, preview: `${entry ? backupText(entry) : backup}\n`, warning }
 }
 
 async function digestOf(world: World, backup: string): Promise<string> {

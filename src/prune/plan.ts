@@ -9,14 +9,17 @@ import { ageOf, parseDuration } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { notes } from '../plan/words.ts'
+import { foldText } from '../plan/wrap.ts'
+import { isFlawedButRestorable } from '../store/assessment.ts'
 import { backupFolder, sayKept } from '../store/backup-folder.ts'
 import { requestsAtOnce } from '../store/backups.ts'
 import type { Backups } from '../store/catalog.ts'
 import { manifestName } from '../store/manifest.ts'
+import { oldestFirst } from '../store/order.ts'
 import type { Store } from '../store/store.ts'
 import { catalogOf } from '../survey/newest-backup.ts'
 import type { World } from '../world/world.ts'
-import { decideRetention } from './decide.ts'
+import { decideRetention, type PruneRules } from './decide.ts'
 import { strayUploads } from './discard-uploads.ts'
 import { pruneRulesOf } from './read-back.ts'
 import type { RetentionDecision } from './retention.ts'
@@ -26,6 +29,8 @@ export interface PrunePlan {
   /** Oldest first. Backups that the store itself locks count as kept. */
   readonly decisions: readonly RetentionDecision[]
   readonly takenAt: ReadonlyMap<string, Date>
+  /** Those to delete whose days are over by this host's clock, but perhaps not by the store's. */
+  readonly inDoubt: ReadonlySet<string>
 }
 
 /** @throws DcosctlError USAGE if the cluster file has no `retention`; StoreError */
@@ -42,11 +47,14 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
   const leftoversAfter = parseDuration(retention.leftoversAfter) ?? 0
   const store = await world.store()
   const backups = await (await catalogOf(world, { now })).all()
-  const found = decideRetention(backups.assessed, pruneRulesOf(world, retention), now)
+  const rules = pruneRulesOf(world, retention)
+  const found = decideRetention(backups.assessed, rules, now)
   const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
   const age = (written: Date) => ageOf(written, now, 1)
   const { decisions, areLocksHidden } = await respectObjectLocks(world, store, found.decisions)
   const remove = decisions.filter(({ isKept }) => !isKept)
+  const keptByStoreTime = keptAtLastWrite(backups, rules, now)
+  const inDoubt = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
   const old = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
   const uploads = (await strayUploads(store, cluster, backups)).filter(({ since }) => isOld(since))
   const stays = await store.staysAfterRemoval()
@@ -66,6 +74,8 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
         remove.length > 0 &&
           found.reliedOn.length > 0 &&
           `Before anything is deleted, dcosctl reads back ${listSome(found.reliedOn.map(({ backup }) => backup))}`,
+        inDoubt.length > 0 &&
+          `The days for which ${listSome(inDoubt)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
       ),
       ...notesOnKept(backups),
       ...backups.leftovers
@@ -77,7 +87,16 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
       ...notes(stays?.says ?? false, areLocksHidden && hiddenLocks),
     ],
   })
-  return { plan, decisions, takenAt: new Map(backups.assessed.map(({ backup, takenAt }) => [backup, takenAt])) }
+  const takenAt = new Map(backups.assessed.map(one => [one.backup, one.takenAt]))
+  return { plan, decisions, takenAt, inDoubt: new Set(inDoubt) }
+}
+
+/** Asking the store for the time writes to it. A listing shows only that its clock has passed that of the last write. */
+function keptAtLastWrite({ assessed }: Backups, rules: PruneRules, now: Date): ReadonlySet<string> {
+  const lastWriteMs = assessed.reduce((last, { written }) => Math.max(last, written.getTime()), 0)
+  if (lastWriteMs >= now.getTime()) return new Set()
+  const { decisions } = decideRetention(assessed, rules, new Date(lastWriteMs))
+  return new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? backup : [])))
 }
 
 const hiddenLocks =
@@ -103,32 +122,39 @@ async function respectObjectLocks(
 
 function notesOnKept({ assessed, damaged, foreign, archived }: Backups): readonly string[] {
   const notCounted = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
-  const remove = "delete it:  dcosctl backup remove NAME --reason '…'"
+  const newestGood = assessed.findLast(({ problem }) => !problem)
+  // One that restores may be the best there is, until a good backup has followed it.
+  const areReplaced =
+    newestGood && assessed.every(one => !isFlawedButRestorable(one) || oldestFirst(newestGood, one) > 0)
   return notes(
     ...notCounted.map(
       ({ backup, kind, why }) =>
         `${backup} is ${kind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${why}`,
     ),
+    notCounted.some(({ kind }) => kind === 'untrusted') &&
+      "If one of them is yours, sign it (--all signs all that have no signature):  dcosctl backup sign NAME --reason '…'",
     notCounted.length > 0 &&
-      (notCounted.some(({ kind }) => kind === 'untrusted')
-        ? `If one of them is yours, sign it:  dcosctl backup sign NAME --reason '…'  (all that have no signature: --all)  Otherwise ${remove}`
-        : `When you no longer need one of them, ${remove}`),
+      (areReplaced
+        ? "When you no longer need one of them, delete it:  dcosctl backup remove NAME --reason '…'"
+        : 'Delete none of them before you have a newer good backup:  dcosctl backup'),
+    notCounted.some(({ kind }) => kind === 'dated-in-future') &&
+      'Compare the clocks of this host and the store:  timedatectl',
     ...damaged.map(({ backup, why }) => `${backup} is kept: its manifest is damaged: ${why}`),
     ...archived.map(({ backup }) => `${backup} is kept: it is archived`),
     ...foreign.map(({ backup, clusterId }) => `${backup} is kept: it belongs to cluster ${clusterId}`),
   )
 }
 
-export function pruneTable({ plan, decisions, takenAt }: PrunePlan, now: Date): string {
+export function pruneTable({ plan, decisions, takenAt, inDoubt }: PrunePlan, now: Date): string {
   const rows = decisions.map(({ backup, isKept, because }) => [
     isKept ? 'keep' : 'delete',
     backup,
     ageOf(takenAt.get(backup) ?? now, now, 1),
-    because,
+    inDoubt.has(backup) ? `${because}; only if the store's clock agrees` : because,
   ])
   const rest = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
-  const lines = [...rest.map(title => `${title}.`), ...plan.notes.map(note => `${note}.`)]
-  const head = `${plan.title}: ${rows.filter(([what]) => what === 'delete').length} of ${rows.length} will be deleted.`
+  const lines = [...rest, ...plan.notes].flatMap(line => foldText(line.includes(':  ') ? line : `${line}.`))
+  const head = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([what]) => what === 'delete').length} of ${rows.length} will be deleted.`
   return [
     head,
     ...(rows.length === 0 ? [] : ['', table(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),

@@ -4,18 +4,17 @@ import { DcosctlError, ifThere } from '../base/errors.ts'
 import { toOperatorError } from '../cli/operator-error.ts'
 import type { MadeFrom } from '../plan/types.ts'
 import { notes } from '../plan/words.ts'
-import { quoteIfNeeded } from '../ssh/quote.ts'
-import { assessBackup, formatDamagedObject, mayRestore, restorableFrom } from '../store/assessment.ts'
+import { formatDamagedObject, restorableFrom } from '../store/assessment.ts'
 import { findLossesBefore, formatShrinking } from '../store/losses-before.ts'
 import type { Manifest } from '../store/manifest.ts'
 import { WrongIdentity } from '../store/open-object.ts'
 import { lacksMajority, objectsFor } from '../store/restorable.ts'
 import { StoreError } from '../store/store.ts'
 import { type DamagedObject, damagedAmong } from '../store/verify-backup.ts'
-import { versionsNow } from '../survey/dcos-versions.ts'
-import { catalogOf, newestBackup } from '../survey/newest-backup.ts'
-import { withOtherStores } from '../world/stores.ts'
+import { catalogOf } from '../survey/newest-backup.ts'
+import { adviceFor } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
+import { findAlternatives } from './alternatives.ts'
 import { parseOnly } from './options.ts'
 
 type Asked = Extract<MadeFrom, { command: 'restore' }>
@@ -79,38 +78,17 @@ function mayBeDamage(error: unknown): boolean {
   return !(error instanceof Error && toOperatorError(error) instanceof DcosctlError)
 }
 
-/** Suggests the newest good backup that has what you want to restore. */
+/** Adds what you can restore instead. @param damaged the backup that has turned out to be */
 export async function suggestAnother(
   world: World,
   asked: Asked,
   { code, message, state, next, cause }: DcosctlError,
-  except?: string,
-): Promise<unknown> {
-  const { what } = parseOnly(asked.only)
-  const running = await versionsNow(world)
-  const { newest } = await newestBackup(
-    world,
-    one => one.backup !== except && mayRestore(assessBackup(one, { running }), what),
-  )
-  const other = newest
-    ? `restore the newest good backup instead:  ${commandFor(asked, newest.backup)}`
-    : 'there is no other good backup that this can be restored from'
-  const ending = new DcosctlError(code, {
-    what: message,
-    next: [other, ...next],
+  damaged?: string,
+): Promise<DcosctlError> {
+  return new DcosctlError(code, {
+    what: message.split('\n'),
+    next: [...(await findAlternatives(world, asked, damaged)), ...next.map(line => adviceFor(asked.store, line))],
     cause,
     ...(state === undefined ? {} : { state }),
   })
-  return withOtherStores(world, asked.store, ending)
-}
-
-/** Without `--at`, because another backup has other states. */
-function commandFor({ only, into, how, identity }: Asked, backup: string): string {
-  const flags = [
-    `--only ${quoteIfNeeded(only)}`,
-    ...(how === 'merge' ? [] : [`--how ${how}`]),
-    ...(into === null ? [] : [`--into ${quoteIfNeeded(into)}`]),
-    ...(identity === null ? [] : [`--identity ${quoteIfNeeded(identity)}`]),
-  ]
-  return `dcosctl restore ${backup} ${flags.join(' ')}`
 }

@@ -3,13 +3,14 @@
 import { resolve } from 'node:path'
 import { DcosctlError, wrongUsage } from '../base/errors.ts'
 import { requireDcos } from '../cli/kinds.ts'
+import { toOperatorError } from '../cli/operator-error.ts'
 import { whoami } from '../cli/whoami.ts'
 import { toStderr } from '../output/terminal.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import type { Acceptance, MadeFrom, RestoreMode } from '../plan/types.ts'
 import { ofEnsembles } from '../store/restorable.ts'
 import { isEnsemble } from '../world/kind.ts'
-import { inStore, withOtherStores } from '../world/stores.ts'
+import { copyNames, inStore } from '../world/stores.ts'
 import type { World } from '../world/world.ts'
 import { explainFailure, requireRestorable, suggestAnother } from './bad-backup.ts'
 import { planMetronome } from './jobs/plan-metronome.ts'
@@ -95,9 +96,8 @@ export async function planRestoreFrom(
   }
   const { manifest: backup, accepted } = await trustedBackup(world, from.backup, acceptable).catch(
     async (error: unknown) => {
-      throw error instanceof DcosctlError
-        ? await suggestAnother(world, from, error)
-        : withOtherStores(world, from.store, error)
+      const ending = copyNames(world).length > 0 ? toOperatorError(error) : error
+      throw ending instanceof DcosctlError ? await suggestAnother(world, from, ending) : error
     },
   )
   const doubts = await requireRestorable(world, from, backup)

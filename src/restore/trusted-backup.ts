@@ -31,11 +31,11 @@ interface Trusted {
 
 /** @throws DcosctlError CHECK_FAILED if it can't be read, REFUSED if you must accept a risk */
 export async function trustedBackup(world: World, named: string, accepted: readonly Acceptance[]): Promise<Trusted> {
-  const { cluster, encryption = 'none' } = world.file
+  const { cluster } = world.file
   const store = await world.store()
   const manifest = await readableBackup(world, named)
   const signed = await whoSigned(store, cluster.name, manifest, await world.signing.trusted())
-  const lacks = [...risksOf(signed), ...(encryption !== 'none' && isPlain(manifest) ? [plain] : [])]
+  const lacks = [...risksOf(signed), ...(lacksEncryption(world.file, manifest) ? [plain] : [])]
   const refused = lacks.filter(({ accept }) => !accepted.some(({ what }) => what === accept))
   if (refused.length === 0)
     return { manifest, accepted: accepted.filter(({ what }) => lacks.some(({ accept }) => accept === what)) }
@@ -58,6 +58,9 @@ function risksOf(signed: Signed): readonly Risk[] {
 }
 
 const plain: Risk = { accept: 'plain-backup', says: 'it is not encrypted, and the cluster file requires encryption' }
+
+export const lacksEncryption = ({ encryption = 'none' }: World['file'], manifest: Manifest): boolean =>
+  encryption !== 'none' && isPlain(manifest)
 
 /** Look at the objects too, because a manifest's own claim may be forged. */
 const isPlain = ({ encryption, objects }: Manifest): boolean =>

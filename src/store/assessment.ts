@@ -86,6 +86,10 @@ export const restorableFrom = ({ restores }: Pick<Assessment, 'restores'>, what:
 export const mayRestore = (assessment: Pick<Assessment, 'restores'>, what: What): boolean =>
   ['yes', 'depends'].includes(restorableFrom(assessment, what).can)
 
+/** Not good, but every restore works as from a good one: its name is wrong, say, or only SHA256SUMS is lost. */
+export const isFlawedButRestorable = ({ problem, signed, damaged }: Assessment & Evidence): boolean =>
+  problem !== undefined && signed.by === 'trusted' && damaged.length === 0
+
 function lostObjects({ manifest, sizes }: Evidence): readonly DamagedObject[] {
   return manifest.objects.flatMap(({ name: object, bytes }): readonly DamagedObject[] => {
     const listed = sizes ? sizes.get(object) : bytes

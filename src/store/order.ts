@@ -34,7 +34,7 @@ type Readable = Received & { readonly manifest: Manifest }
 
 const nameMs = ({ backup }: Received): number => takenAt(backup).getTime()
 const isAfter = (ms: number, time: Date): boolean => ms > time.getTime() + maxClockSkewMs
-const isAheadOfStore = (one: Received): boolean => isAfter(nameMs(one), one.written)
+export const isAheadOfStore = (one: Received): boolean => isAfter(nameMs(one), one.written)
 
 /**
  * For each backup whose name the listing puts in doubt, the backup to compare it with.
@@ -42,12 +42,18 @@ const isAheadOfStore = (one: Received): boolean => isAfter(nameMs(one), one.writ
  */
 export function findWitnesses<T extends Received>(byName: readonly T[], now: Date): ReadonlyMap<string, T> {
   const witnesses = new Map<string, T>()
-  // Dated too late? Then compare it with the last one before it that the clocks agree about.
+  // Dated too late? Then one with an earlier name has arrived after it: that holds whatever the store's clock says.
+  // If only this host doubts the name, compare it with the last one before it that the clocks agree about.
   let plausible: T | undefined
+  const arrivedLater: T[] = []
   for (const one of byName) {
+    const isArrivalCredible = !isAfter(one.written.getTime(), now)
+    if (isArrivalCredible) arrivedLater.length = arrivedLater.findLastIndex(({ written }) => written > one.written) + 1
     const isAhead = isAheadOfStore(one) || isAfter(nameMs(one), now)
-    if (isAhead && plausible) witnesses.set(one.backup, plausible)
-    if (!isAhead && !isAfter(one.written.getTime(), now)) plausible = one
+    const witness = isAheadOfStore(one) ? arrivedLater.at(-1) : plausible
+    if (isAhead && witness) witnesses.set(one.backup, witness)
+    if (isArrivalCredible) arrivedLater.push(one)
+    if (isArrivalCredible && !isAhead) plausible = one
   }
   // Dated too early? Then one with a later name was there before it.
   let latest: T | undefined
@@ -68,9 +74,14 @@ export const latestDating = (one: Received, witness: Received | undefined): Date
 const afterBoth = (one: Received, witness: Received): Date =>
   new Date(Math.max(one.written.getTime(), nameMs(witness) + 1))
 
-/** @param witness from `findWitnesses`, if a trusted key has signed it */
-export function dateBackup(one: Readable, witness: Readable | undefined): Dating {
-  const byName: Dating = { ...datedByName(one.backup), ...(isAheadOfStore(one) && { misdated: 'too-late' }) }
+/**
+ * The store's clock alone proves no name wrong, because it may be behind. This host's clock, or a backup that has
+ * overtaken this one, must say so, too.
+ * @param witness from `findWitnesses`, if a trusted key has signed it
+ */
+export function dateBackup(one: Readable, witness: Readable | undefined, now = new Date()): Dating {
+  const isInFuture = isAheadOfStore(one) && isAfter(nameMs(one), now)
+  const byName: Dating = { ...datedByName(one.backup), ...(isInFuture && { misdated: 'too-late' }) }
   if (!witness) return byName
   const [own, other] = [zxidIn(one.manifest), zxidIn(witness.manifest)]
   const isNewerState = own !== undefined && other !== undefined && own > other

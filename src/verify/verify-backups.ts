@@ -11,6 +11,7 @@ import { refuseWhileBusy } from '../lock/session.ts'
 import { Busy } from '../lock/zookeeper/errors.ts'
 import { progressLine } from '../output/progress-line.ts'
 import { toStderr } from '../output/terminal.ts'
+import { foldText } from '../plan/wrap.ts'
 import { assessBackup } from '../store/assessment.ts'
 import { backupFolder } from '../store/backup-folder.ts'
 import { isBackupId } from '../store/manifest.ts'
@@ -133,7 +134,7 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   const texts = [
     ...done.map(one => {
       if (one.assessment && one.findings.length === 0)
-        return [verificationText(one), ...sayRestorable(one.assessment)].join('\n')
+        return [verificationText(one), ...sayRestorable(one.assessment).flatMap(foldText)].join('\n')
       return flags.all ? `${one.backup}:\n${verificationText(one)}` : verificationText(one)
     }),
     ...archived.map(backup => `${backup} is archived, and was not verified.`),

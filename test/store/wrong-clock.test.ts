@@ -1,7 +1,11 @@
 // A wrong clock, on this host or in the store, changes neither the order of backups nor which one a run checks.
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { chosenName } from '../../src/backup/find-backup.ts'
+import { backupTable } from '../../src/backup/report.ts'
 import { backupFresh } from '../../src/checks/backup-fresh.ts'
+import { missingBackups } from '../../src/copies/missing.ts'
+import { backupStatus, sayBackups } from '../../src/health/backup-status.ts'
+import { planPrune, pruneTable } from '../../src/prune/plan.ts'
 import { backupTime, chooseOffsetMs, sayWrongClock } from '../../src/survey/backup-time.ts'
 import { catalogOf } from '../../src/survey/newest-backup.ts'
 import { dayMs, nightlyStore } from '../histories/nightly-store.ts'
@@ -9,6 +13,7 @@ import { dayMs, nightlyStore } from '../histories/nightly-store.ts'
 afterEach(() => void vi.useRealTimers())
 
 const hourMs = 3_600_000
+const flat = (text: string) => text.replaceAll(/\s+/g, ' ')
 
 describe('a backup that a release has dated by a wrong clock', () => {
   test('30 days early, is the newest, and prune keeps it', async () => {
@@ -36,6 +41,88 @@ describe('a backup that a release has dated by a wrong clock', () => {
 
     expect(await prune()).toContain(last)
   })
+})
+
+describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', behindMs => {
+  const late = { storeOffMs: -behindMs }
+
+  test('backups are good for status, check, list and prune', async () => {
+    const { take, world, prune } = nightlyStore({ last: 2 })
+    const [, second, third] = [take(late), take(late), take(late)]
+
+    const status = await backupStatus(world, Promise.resolve([]))
+    const fresh = await backupFresh({ ask: 'backup-fresh', atMost: 60 }, world, new AbortController().signal, false)
+    const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
+
+    expect(status).toMatchObject({ newest: { backup: third }, passedOver: [] })
+    expect(fresh).toMatchObject({ well: true })
+    expect(list).toContain("The store's clock was")
+    expect(list).not.toContain('Wrongly dated')
+    expect(await prune()).toEqual([second, third])
+  })
+
+  test('one that a host has dated 30 days late does not become the newest when that day comes', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    const [, , next] = [take(late), take({ ...late, hostOffMs: 30 * dayMs }), take(late)]
+    expect(await chosenName(world, 'latest')).toBe(next)
+
+    vi.setSystemTime(Date.now() + 40 * dayMs)
+
+    expect(await chosenName(world, 'latest')).toBe(next)
+  })
+})
+
+describe('a backup that is dated in the future by the clocks of both the store and this host', () => {
+  test('is said to restore, by status as by list', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    take({ hostOffMs: 30 * dayMs })
+
+    const status = sayBackups(await backupStatus(world, Promise.resolve([])), new Date())
+    const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
+
+    expect(status).toEqual(['no good one', 'Restorable, but not good: 1 dated in the future'])
+    expect(list).toContain('It can be restored, but does not count as a good backup')
+  })
+
+  test('is not offered for removal until a good one has followed it', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    const plan = async () => pruneTable(await planPrune(world, new Date()), new Date())
+    take()
+    take({ hostOffMs: 30 * dayMs })
+    expect(await plan()).not.toContain('backup remove')
+
+    take()
+
+    expect(await plan()).toContain('backup remove')
+  })
+
+  test('is no gap that `copy` would advise to fill by removing it', async () => {
+    const { take, world, store } = nightlyStore({ last: 1 })
+    const backup = take({ hostOffMs: dayMs })
+    const target = await (await catalogOf(world)).all()
+    store.touch(`orchard/${backup}/manifest.json`, new Date(Date.now() + dayMs))
+    const source = await (await catalogOf(world)).all()
+
+    expect(missingBackups(source, target, undefined, new Date())).toEqual([])
+  })
+})
+
+test("the plan of a prune says which deletions rest on this host's clock alone", async () => {
+  const { take, world, store, prune } = nightlyStore({ last: 1 })
+  const plan = async () => flat(pruneTable(await planPrune(world, new Date()), new Date()))
+  const [, before] = [take(), take({ isOfUpgrade: true })]
+  take({ versions: ['2.2.0'] })
+  take({ versions: ['2.2.0'] })
+  vi.setSystemTime(Date.now() + 60 * dayMs)
+  store.offMs = -60 * dayMs
+
+  expect(await plan()).toContain('up to 3 of 4 will be deleted')
+  expect(await plan()).toMatch(new RegExp(`delete ${before} .*? only if the store's clock agrees`))
+  expect(await prune()).toContain(before)
+
+  store.offMs = 0
+  take({ versions: ['2.2.0'] })
+  expect(await plan()).not.toMatch(/up to|store's clock/)
 })
 
 test('an old backup that is copied into the store later stays old', async () => {

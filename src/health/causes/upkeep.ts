@@ -88,9 +88,9 @@ const backupMissing: CauseRow = {
 const backupUnusable: CauseRow = {
   id: 'backup-unusable',
   find: ({ backup }) =>
-    (knownNow(backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why }) => ({
-      says: `Backup ${backup} is not usable: ${why}.`,
-      next: ['see why newer backups are not usable:  dcosctl backup list'],
+    (knownNow(backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
+      says: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
+      next: [`see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`],
     })),
 }
 

@@ -6,7 +6,7 @@ import { allMissingIn } from '../../store/gaps.ts'
 import { incompleteLogs, repairLogs, restorableLogs } from '../../store/restorable.ts'
 import { findLosses, shrinking } from '../../store/shrunk.ts'
 import { valuesOf } from '../answers.ts'
-import type { Finding, HealthCheck } from '../health-check.ts'
+import { type Finding, type HealthCheck, remedies } from '../health-check.ts'
 import { backedUpTree } from '../tree-size.ts'
 import { describeZnodeLoss, largestTree, znodesLostId } from '../znodes-lost.ts'
 
@@ -41,7 +41,7 @@ export const backupChecks: readonly HealthCheck[] = [
       const verdict = await gate({ ask: 'backup-fresh', atMost: limit * 3600 })
       const hint = verdict.well || (await newestBackups()).length > 0 ? undefined : await deletedBackupsHint()
       if (!hint) return verdict
-      return { ...verdict, saw: `${verdict.saw}. ${hint.says}`, remedy: `${hint.next}; else ${verdict.remedy}` }
+      return { ...verdict, saw: `${verdict.saw}. ${hint.says}`, ...remedies([hint.next, `else ${verdict.remedy}`]) }
     },
   },
   {
@@ -148,7 +148,7 @@ export const backupChecks: readonly HealthCheck[] = [
         return { well: false, unknown: true, severity: 'note', saw: `can't tell: ${why}`, wanted }
       }
       const [loss] = describeZnodeLoss(live, then)
-      if (loss) return { well: false, saw: loss.says, wanted, remedy: loss.next.join('; ') }
+      if (loss) return { well: false, saw: loss.says, wanted, ...remedies(loss.next) }
       return { well: true, saw: `${live.znodes} znodes, ${then.znodes} in ${then.backup}`, wanted }
     },
   },

@@ -1,6 +1,6 @@
 // Whether backups reach every store, stay there, and are still taken.
 import type { StoreState } from '../../copies/store-states.ts'
-import type { Finding, HealthCheck } from '../health-check.ts'
+import { type Finding, type HealthCheck, remedies } from '../health-check.ts'
 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'
 
@@ -14,7 +14,7 @@ function judge(states: readonly StoreState[], kinds: readonly string[], wanted: 
     ...unknown,
     saw: problems.map(({ says }) => says).join(' '),
     wanted,
-    remedy: first.next.join('; '),
+    ...remedies(first.next),
   }
 }
 

@@ -1885,6 +1885,8 @@ check:
   .checks[].deleted[]: string
   .checks[].healthy: boolean
   .checks[].id: string
+  .checks[].next: array
+  .checks[].next[]: string
   .checks[].remedy: null | string
   .checks[].saw: string
   .checks[].seconds: number
@@ -2873,6 +2875,7 @@ status:
   .backup.last.value.passedOver[]: object
   .backup.last.value.passedOver[].backup: string
   .backup.last.value.passedOver[].details: string
+  .backup.last.value.passedOver[].isRestorable: boolean
   .backup.last.value.passedOver[].why: string
   .backup.last.value.shrunk: object
   .backup.last.value.shrunk.before: string
@@ -2907,6 +2910,7 @@ status:
   .backup.value.passedOver[]: object
   .backup.value.passedOver[].backup: string
   .backup.value.passedOver[].details: string
+  .backup.value.passedOver[].isRestorable: boolean
   .backup.value.passedOver[].why: string
   .backup.value.shrunk: object
   .backup.value.shrunk.before: string
