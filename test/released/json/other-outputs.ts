@@ -2,12 +2,15 @@
 import type { errorJson } from '../../../src/cli/failure.ts'
 import type { DiffLine } from '../../../src/diff/diff-backups.ts'
 import type { TimedEvent } from '../../../src/engine/events.ts'
+import type { EnsembleStatus } from '../../../src/health/ensemble-status.ts'
 import type { changeJson } from '../../../src/inspect/changes-lines.ts'
 import type { messageOf, testMessage } from '../../../src/notify/message.ts'
 import type { LastBackup } from '../../../src/schedule/nightly/record.ts'
 
 export interface OtherOutputs {
   readonly error: ReturnType<typeof errorJson>
+  /** Under `status`, both kinds of cluster are merged: a field of both would not be missed if one lost it. */
+  readonly 'status (ensemble)': EnsembleStatus
   readonly 'backup diff': DiffLine
   readonly 'inspect zookeeper --log': ReturnType<typeof changeJson>
   readonly '--progress jsonl': TimedEvent

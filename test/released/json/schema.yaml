@@ -3124,6 +3124,183 @@ status:
   .stores.value[].problem.next: array
   .stores.value[].problem.next[]: string
   .stores.value[].problem.says: string
+status (ensemble):
+  .: object
+  .backup: object
+  .backup.isDown: boolean
+  .backup.isPending: boolean
+  .backup.isSilent: boolean
+  .backup.lacksQuorum: boolean
+  .backup.last: object
+  .backup.last.at: string
+  .backup.last.value: object
+  .backup.last.value.apps: null | object
+  .backup.last.value.apps.backup: string
+  .backup.last.value.apps.count: number
+  .backup.last.value.appsBefore: null | object
+  .backup.last.value.appsBefore.backup: string
+  .backup.last.value.appsBefore.count: number
+  .backup.last.value.deletedHint: object
+  .backup.last.value.deletedHint.next: string
+  .backup.last.value.deletedHint.says: string
+  .backup.last.value.newest: null | object
+  .backup.last.value.newest.backup: string
+  .backup.last.value.newest.finished: string
+  .backup.last.value.newest.host: string
+  .backup.last.value.newest.isOutdated: boolean
+  .backup.last.value.newest.limits: array
+  .backup.last.value.newest.limits[]: string
+  .backup.last.value.newest.znodes: number
+  .backup.last.value.newest.zxid: string
+  .backup.last.value.passedOver: array
+  .backup.last.value.passedOver[]: object
+  .backup.last.value.passedOver[].backup: string
+  .backup.last.value.passedOver[].details: string
+  .backup.last.value.passedOver[].isRestorable: boolean
+  .backup.last.value.passedOver[].why: string
+  .backup.last.value.shrunk: object
+  .backup.last.value.shrunk.before: string
+  .backup.last.value.shrunk.says: string
+  .backup.noLogin: array
+  .backup.noLogin[]: string
+  .backup.remedy: string
+  .backup.trouble: string
+  .backup.value: object
+  .backup.value.apps: null | object
+  .backup.value.apps.backup: string
+  .backup.value.apps.count: number
+  .backup.value.appsBefore: null | object
+  .backup.value.appsBefore.backup: string
+  .backup.value.appsBefore.count: number
+  .backup.value.deletedHint: object
+  .backup.value.deletedHint.next: string
+  .backup.value.deletedHint.says: string
+  .backup.value.newest: null | object
+  .backup.value.newest.backup: string
+  .backup.value.newest.finished: string
+  .backup.value.newest.host: string
+  .backup.value.newest.isOutdated: boolean
+  .backup.value.newest.limits: array
+  .backup.value.newest.limits[]: string
+  .backup.value.newest.znodes: number
+  .backup.value.newest.zxid: string
+  .backup.value.passedOver: array
+  .backup.value.passedOver[]: object
+  .backup.value.passedOver[].backup: string
+  .backup.value.passedOver[].details: string
+  .backup.value.passedOver[].isRestorable: boolean
+  .backup.value.passedOver[].why: string
+  .backup.value.shrunk: object
+  .backup.value.shrunk.before: string
+  .backup.value.shrunk.says: string
+  .causes: array
+  .causes[]: object
+  .causes[].explains: array
+  .causes[].explains[]: '"agents" | "apps" | string'
+  .causes[].id: string
+  .causes[].next: array
+  .causes[].next[]: string
+  .causes[].nodes: array
+  .causes[].nodes[]: string
+  .causes[].says: string
+  .cluster: object
+  .cluster.id: string
+  .cluster.name: string
+  .kind: '"zookeeper"'
+  .lock: object
+  .lock.isDown: boolean
+  .lock.isPending: boolean
+  .lock.isSilent: boolean
+  .lock.lacksQuorum: boolean
+  .lock.last: object
+  .lock.last.at: string
+  .lock.last.value: null | string
+  .lock.noLogin: array
+  .lock.noLogin[]: string
+  .lock.remedy: string
+  .lock.trouble: string
+  .lock.value: null | string
+  .members: array
+  .members[]: object
+  .members[].address: string
+  .members[].name: string
+  .members[].server: object
+  .members[].server.isDown: boolean
+  .members[].server.isPending: boolean
+  .members[].server.isSilent: boolean
+  .members[].server.lacksQuorum: boolean
+  .members[].server.last: object
+  .members[].server.last.at: string
+  .members[].server.last.value: object
+  .members[].server.last.value.mode: string
+  .members[].server.last.value.version: null | string
+  .members[].server.last.value.zxid: string
+  .members[].server.noLogin: array
+  .members[].server.noLogin[]: string
+  .members[].server.remedy: string
+  .members[].server.trouble: string
+  .members[].server.value: object
+  .members[].server.value.mode: string
+  .members[].server.value.version: null | string
+  .members[].server.value.zxid: string
+  .next: array
+  .next[]: string
+  .nightly: object
+  .nightly.isDown: boolean
+  .nightly.isPending: boolean
+  .nightly.isSilent: boolean
+  .nightly.lacksQuorum: boolean
+  .nightly.last: object
+  .nightly.last.at: string
+  .nightly.last.value: null | object
+  .nightly.last.value.cron: string
+  .nightly.last.value.next: array
+  .nightly.last.value.next[]: string
+  .nightly.last.value.problems: array
+  .nightly.last.value.problems[]: string
+  .nightly.noLogin: array
+  .nightly.noLogin[]: string
+  .nightly.remedy: string
+  .nightly.trouble: string
+  .nightly.value: null | object
+  .nightly.value.cron: string
+  .nightly.value.next: array
+  .nightly.value.next[]: string
+  .nightly.value.problems: array
+  .nightly.value.problems[]: string
+  .stores: object
+  .stores.isDown: boolean
+  .stores.isPending: boolean
+  .stores.isSilent: boolean
+  .stores.lacksQuorum: boolean
+  .stores.last: object
+  .stores.last.at: string
+  .stores.last.value: array
+  .stores.last.value[]: object
+  .stores.last.value[].name: string
+  .stores.last.value[].newest: null | object
+  .stores.last.value[].newest.backup: string
+  .stores.last.value[].newest.finished: string
+  .stores.last.value[].problem: null | object
+  .stores.last.value[].problem.kind: '"behind" | "lost" | "unreachable"'
+  .stores.last.value[].problem.next: array
+  .stores.last.value[].problem.next[]: string
+  .stores.last.value[].problem.says: string
+  .stores.noLogin: array
+  .stores.noLogin[]: string
+  .stores.remedy: string
+  .stores.trouble: string
+  .stores.value: array
+  .stores.value[]: object
+  .stores.value[].name: string
+  .stores.value[].newest: null | object
+  .stores.value[].newest.backup: string
+  .stores.value[].newest.finished: string
+  .stores.value[].problem: null | object
+  .stores.value[].problem.kind: '"behind" | "lost" | "unreachable"'
+  .stores.value[].problem.next: array
+  .stores.value[].problem.next[]: string
+  .stores.value[].problem.says: string
 support:
   .: object
   .file: string
