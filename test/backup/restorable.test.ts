@@ -69,7 +69,7 @@ test('without a cluster each says into which version it can be restored', () => 
 
   expect(list).toMatch(/^2026-11-19T020000Z-1111 .* 2\.1\.1 +stored/m)
   expect(list).toContain('2.1.1: ZooKeeper as a whole and the replicated logs can be restored only into DC/OS 2.1.1.')
-  expect(backupText(assessed(newer))).toContain('only into DC/OS 2.2.1.')
+  expect(backupText(assessed(newer)).replaceAll(/\s+/g, ' ')).toContain('only into DC/OS 2.2.1.')
 })
 
 test('one that was taken in the middle of an upgrade fits neither version', () => {
