@@ -31,7 +31,7 @@ type Unreadable =
   /** Of another cluster with the same name. Never touched. */
   | { readonly is: 'foreign'; readonly clusterId: string }
 
-export type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & Dated)
+type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & Dated)
 
 export type OwnEntry = Exclude<CatalogEntry, { readonly is: 'foreign' }>
 
@@ -98,7 +98,7 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
     const [own, witness] = await Promise.all([read(folder), other && read(other)])
     if (own.is !== 'whole') return { ...own, ...datedByName(folder.backup) }
     const isCredible = witness?.is === 'whole' && witness.signed.by === 'trusted'
-    return assessBackup({ ...own, dating: dateBackup(own, isCredible ? witness : undefined) })
+    return assessBackup({ ...own, dating: dateBackup(own, isCredible ? witness : undefined, now) })
   }
 
   return {

@@ -79,7 +79,7 @@ const afterBoth = (one: Received, witness: Received): Date =>
  * overtaken this one, must say so, too.
  * @param witness from `findWitnesses`, if a trusted key has signed it
  */
-export function dateBackup(one: Readable, witness: Readable | undefined, now = new Date()): Dating {
+export function dateBackup(one: Readable, witness: Readable | undefined, now: Date): Dating {
   const isInFuture = isAheadOfStore(one) && isAfter(nameMs(one), now)
   const byName: Dating = { ...datedByName(one.backup), ...(isInFuture && { misdated: 'too-late' }) }
   if (!witness) return byName

@@ -4,11 +4,14 @@
 // @module-tag long
 import { afterEach, expect, test, vi } from 'vitest'
 import { showBackup } from '../../src/backup/show.ts'
+import type { DcosctlError } from '../../src/base/errors.ts'
 import { copyMissing } from '../../src/copies/copy.ts'
 import { backupList } from '../../src/copies/list.ts'
 import { backupStatus } from '../../src/health/backup-status.ts'
 import { backupChecks } from '../../src/health/checks/backups.ts'
 import { observe } from '../../src/health/observed.ts'
+import { requireRestorable } from '../../src/restore/bad-backup.ts'
+import type { Manifest } from '../../src/store/manifest.ts'
 import { StoreError } from '../../src/store/store.ts'
 import { verifyBackups } from '../../src/verify/verify-backups.ts'
 import { inStore } from '../../src/world/stores.ts'
@@ -21,6 +24,7 @@ import { heldBy, readTruth } from './oracle.ts'
 
 const opened = vi.hoisted(() => new Map<string, unknown>())
 vi.mock('../../src/backup/versions-of-masters.ts', () => ({ versionsOfMasters: async () => [] }))
+vi.mock('../../src/survey/dcos-versions.ts', () => ({ versionsNow: async () => [] }))
 vi.mock('../../src/world/open-store.ts', async original => ({
   ...(await original<object>()),
   openStore: async ({ store }: { store: { directory: string } }) => opened.get(store.directory),
@@ -218,7 +222,7 @@ async function expectAgreement(model: Model, name: StoreName): Promise<void> {
   if (truths.length === 0) return
   const inThatStore = model.worldOf(name)
   const world = { ...inThatStore, file: { ...inThatStore.file, copies: undefined }, copy: undefined }
-  const { restorable, damaged } = (await backupList(world, undefined)).json
+  const { restorable, damaged, whole } = (await backupList(world, undefined)).json
   const shown = (await showBackup(world, 'latest')).json
   const status = await backupStatus(world, Promise.resolve([]))
   const seen = observe(world, new AbortController().signal, { past: [], period: 0 })
@@ -241,6 +245,27 @@ async function expectAgreement(model: Model, name: StoreName): Promise<void> {
   expect((await check('backup-fresh'))?.saw).toContain(newestGood ?? 'no backup')
   const newer = order.slice(order.indexOf(newestGood ?? '') + 1)
   expect((await check('backup-intact'))?.well, 'backup-intact').toBe(!newer.some(isDamaged))
+  for (const manifest of whole.slice(-2)) await expectHonestRestore(model, name, world, manifest)
+}
+
+/** Its first look, before it reads any object: it refuses what the listing shows to be lost, and suggests nothing like it. */
+async function expectHonestRestore(model: Model, name: StoreName, world: World, manifest: Manifest): Promise<void> {
+  const { backup } = manifest
+  const asked = { command: 'restore', backup, only: 'zookeeper', how: 'merge' } as const
+  const refusal = await requireRestorable(
+    world,
+    { ...asked, at: null, into: null, node: null, identity: null },
+    manifest,
+  ).then(
+    () => undefined,
+    (error: DcosctlError) => error,
+  )
+
+  const truth = readTruth(model.stores[name]).find(one => one.backup === backup)
+  const isLost = truth?.reads.zookeeper?.some(object => truth.wrongInListing.includes(object))
+  expect(refusal?.code, `restore of ${backup}`).toBe(isLost ? 'REFUSED' : undefined)
+  for (const [, suggested = ''] of refusal?.next.join('\n').matchAll(/dcosctl restore (\S+)/g) ?? [])
+    expectNoFalsePromise(model, name, suggested, [{ what: 'zookeeper', can: 'yes' }])
 }
 
 test('no prune loses a kind of data, no command promises what is known to be lost, and all agree', async () => {
