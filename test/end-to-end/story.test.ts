@@ -101,16 +101,24 @@ describe(`on a new cluster with ${bestMesos()} Mesos`, unless(labUnavailable()),
   }
   let processesBefore: readonly string[] = []
 
-  test('a master and an agent are restarted', async () => {
+  test('every service of a master and of an agent is restarted, and no other node', async () => {
+    const chosen = ['m1 dcos-exhibitor', 'm1 dcos-mesos-master', 'm1 dcos-marathon', 'a1 dcos-mesos-slave']
+    // Mesos and Marathon on the other masters may restart by themselves when they lose the leadership.
+    const services = [...chosen, 'm2 dcos-exhibitor', 'm3 dcos-exhibitor', 'a2 dcos-mesos-slave']
+    const readStarts = () =>
+      Promise.all(
+        services.map(service => {
+          const [node = '', unit = ''] = service.split(' ')
+          return onNode(lab, node, `systemctl show -p ExecMainStartTimestampMonotonic ${unit}`)
+        }),
+      )
     processesBefore = await taskProcesses()
-    const before = await mesosStarts()
+    const before = await readStarts()
 
     await dcosctl('node', 'restart', 'm1', 'a1', '--reason', 'a test', ...yes)
 
-    const after = await mesosStarts()
-    expect(Object.keys(after).filter(node => after[node] !== before[node])).toEqual(
-      expect.arrayContaining(['m1', 'a1']),
-    )
+    const after = await readStarts()
+    expect(services.filter((_, index) => after[index] !== before[index])).toEqual(chosen)
   })
 
   test('a rehearsal finds no problem, restarts no Mesos and leaves nothing of its run', async () => {
