@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { hold, override, release, resolve } from '../../src/engine/operator-decisions.ts'
 import { FakeCluster } from './fake-cluster.ts'
-import { upgradeOf } from './plans.ts'
+import { plan, serves, stage, upgradeOf } from './plans.ts'
 import { Workstation } from './workstation.ts'
 
 async function paused() {
@@ -46,6 +46,17 @@ describe('refused is', () => {
 
     expect(() => resolve(state, 'm2/upgrade', 'done', 'ann', 'seen')).toThrow(/is finished/)
     expect(() => resolve(state, 'm1/upgrade', 'done', 'ann', 'seen')).toThrow(/has not started/)
+  })
+
+  test('overriding a gate that protects the last copy of something', async () => {
+    const cluster = new FakeCluster(['m1'])
+    cluster.node('m1').running = false
+    const workstation = new Workstation(cluster)
+    await workstation.execute(plan(stage('only', { ...serves('m1'), noOverride: 'it has the last copy' })))
+
+    expect(() => override(workstation.state, 'm1/serves', 'ann', 'seen')).toThrow(
+      "m1/serves can't be overridden: it has the last copy",
+    )
   })
 
   test('a word without a reason', async () => {

@@ -59,6 +59,12 @@ describe.each(Object.entries(topologies))('%s', (name, topology) => {
     expect(new Set(ids).size).toBe(ids.length)
   })
 
+  test('takes the masters one at a time', () => {
+    const [masters] = plan.stages.find(({ id }) => id === 'masters')?.parts ?? []
+
+    expect(masters).toMatchObject({ kind: 'rolling', order: 'by-rank', atMost: 1 })
+  })
+
   test('lets no master go down before all others were asked', () => {
     for (const lane of lanesOf(plan, 'masters')) {
       expect(lane.parts[0]).toMatchObject({ kind: 'gate', check: { ask: 'others-are-well', node: lane.node } })

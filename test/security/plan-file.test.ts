@@ -67,6 +67,17 @@ describe('an upgrade from a saved plan', () => {
     expect(await planAgain(old.fake.world, await old.read())).toEqual(old.plan)
   })
 
+  test('of 0.4.0, which has no second backup, is run without one', async () => {
+    const withoutSecondBackup = ({ stages }: DcosPlan) => stages.filter(({ id }) => id !== 'backup-2')
+    const old = await saved(text => {
+      const plan = parsePlan(JSON.parse(text))
+      return JSON.stringify({ ...plan, stages: withoutSecondBackup(plan) })
+    })
+    expect(old.plan.stages.map(({ id }) => id)).toContain('backup-2')
+
+    expect((await planAgain(old.fake.world, await old.read())).stages).toEqual(withoutSecondBackup(old.plan))
+  })
+
   test('without anything to do, of another command, or with options beside it is not used', async () => {
     const { path } = await saved()
     const empty = await saved(text => JSON.stringify({ ...JSON.parse(text), madeFrom: undefined, stages: [] }))

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { inspect } from '../../../src/formats/zookeeper/inspect.ts'
 import { openFiles } from '../../../src/formats/zookeeper/open-files.ts'
 import { CONTAINER_OWNER } from '../../../src/formats/zookeeper/tree.ts'
-import { FencedOff } from '../../../src/restore/subtree/apply.ts'
+import { apply, ChangedMeanwhile, FencedOff } from '../../../src/restore/subtree/apply.ts'
 import { isNothing } from '../../../src/restore/subtree/compare.ts'
 import { compare, restore, TooManyConflicts } from '../../../src/restore/subtree/restore.ts'
 import { type BatchClient, openBatchClient } from '../../../src/zookeeper/batch/client.ts'
@@ -339,6 +339,19 @@ describe(name, unless(why), () => {
     expect(Buffer.from((await held(pipe, top)).get(`${top}/gone`)?.data ?? '', 'base64').toString()).toBe(
       'by somebody else',
     )
+  })
+
+  test.each(['other', 'extra/deep'])('data that is set after the comparison is not lost: %s', async name => {
+    const pipe = await server.pipe()
+    const { top, wanted } = await changedTree(pipe)
+    const [path, theirData] = [`${top}/${name}`, Buffer.from('by somebody else')]
+    const { difference } = await compare(pipe, wanted, mirror)
+    await pipe.call(op.setData, 'setData', to => to.string(path).buffer(theirData).int(-1))
+
+    const applying = apply(pipe, difference, { fence: undefined, hasCredentials: false, hasContainers: true })
+
+    await expect(applying).rejects.toThrow(ChangedMeanwhile)
+    expect((await held(pipe, top)).get(path)?.data).toBe(theirData.toString('base64'))
   })
 
   test('who writes faster than can be compared ends it after some tries, by name', async () => {
