@@ -1,0 +1,15 @@
+// All mutations. The part of a name before its slash is its group.
+import { backupMutations } from './list/backups.ts'
+import { clusterMutations } from './list/cluster.ts'
+import { pruneMutations } from './list/prune.ts'
+import { runMutations } from './list/runs.ts'
+import { trustMutations } from './list/trust.ts'
+import type { Mutation } from './mutation.ts'
+
+export const mutations: readonly Mutation[] = [
+  ...pruneMutations,
+  ...backupMutations,
+  ...clusterMutations,
+  ...runMutations,
+  ...trustMutations,
+]
