@@ -172,6 +172,16 @@ test('an override lets a gate pass once, by name; what it saw stays in the journ
   expect(second.state.gates.get('m2/serves')?.override).toBeUndefined()
 })
 
+test('an override of another gate does not let this one pass', async () => {
+  const cluster = new FakeCluster(['m1', 'm2', 'm3'])
+  const disk: Disk = []
+  cluster.fault('m2', 'does-not-come-back')
+  await new Workstation(cluster, disk).execute(upgradeOf('m1', 'm2', 'm3'))
+  disk.push({ event: 'overridden', part: 'm3/serves', by: 'operator', reason: 'it is always slow' })
+
+  expect(await new Workstation(cluster, disk).resume()).toMatchObject({ run: 'paused', stop: { part: 'm2/serves' } })
+})
+
 test('on resume, gates in front of what is finished are not asked, those after it are', async () => {
   const cluster = new FakeCluster(['m1'])
   const disk: Disk = []

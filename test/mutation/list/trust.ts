@@ -115,7 +115,7 @@ export const trustMutations: readonly Mutation[] = [
     file: 'src/output/terminal.ts',
     find: 'process.stdout.write(escapeControls(text))',
     replace: 'process.stdout.write(text)',
-    tests: ['test/security/terminal.test.ts'],
+    tests: ['test/guards/terminal-output.test.ts'],
   },
   {
     name: 'secrets/print',
