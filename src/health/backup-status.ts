@@ -5,7 +5,7 @@ import { ageOf } from '../config/duration.ts'
 import { textColumns, wrap } from '../plan/wrap.ts'
 import { factsOf, installedFor } from '../schedule/installed.ts'
 import { scheduleProblems } from '../schedule/show.ts'
-import { assessBackup, isFlawedButRestorable } from '../store/assessment.ts'
+import { assessBackup, isFlawedButRestorable, mayRestore } from '../store/assessment.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
 import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { findEarlier, findNewestGood } from '../store/newest-good.ts'
@@ -55,7 +55,9 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
     details: why,
     ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
   }))
-  const apps = appsIn(newest ? [newest] : passedOver.flatMap(({ assessed }) => assessed ?? []).slice(0, 1))
+  const readable = passedOver.flatMap(({ assessed }) => assessed ?? [])
+  const compared = newest ?? readable.find(restoresApps) ?? readable[0]
+  const apps = appsIn(compared ? [compared] : [])
   if (!newest)
     return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await world.store()) }
   const { manifest } = newest
@@ -73,6 +75,9 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
     passedOver: others,
   }
 }
+
+/** Lost apps are restored through Marathon, or as its znodes if all are gone. */
+const restoresApps = (backup: AssessedBackup): boolean => mayRestore(backup, 'marathon') && mayRestore(backup, 'path')
 
 /** Of the first that has Marathon's. */
 function appsIn(backups: readonly AssessedBackup[]): BackupStatus['apps'] {

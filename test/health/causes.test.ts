@@ -353,6 +353,16 @@ test('a backup is missing when two that were due are', () => {
   expect(ids({ here, now: new Date('2026-11-24T05:00:00Z') })).toEqual(['backup-missing'])
 })
 
+test('after a damaged backup a new one is suggested, but not while it would lack apps or hide a lost store', () => {
+  const damaged = { backup: { value: { ...backups, passedOver: [{ backup: 'B', why: 'damaged' }] } } }
+  const takesBackup = /dcosctl backup$/gm
+
+  expect(next(damaged).match(takesBackup)).toHaveLength(1)
+  expect(next({ ...damaged, now: monday }).match(takesBackup)).toHaveLength(1)
+  expect(next({ ...damaged, ...apps({ all: 1 }) })).not.toMatch(takesBackup)
+  expect(next({ ...damaged, ...examples['backup-lost']?.[0] })).not.toMatch(takesBackup)
+})
+
 test('a store is suggested if there is none, and a schedule if there is none', () => {
   expect(next({ backup: { trouble: 'no store' }, here: { ...healthy.here, hasStore: false } })).toContain('store: {')
   expect(next({ backup: { value: { newest: null, apps: null, passedOver: [] } } })).toContain('backup schedule --cron')

@@ -62,13 +62,15 @@ function secondLastDue({ here, nightly, now }: ClusterEvidence): number {
   return due?.getTime() ?? now.getTime() - twoDays
 }
 
+/** A new backup does not help a main store that has lost its own, or lacks those of another store. */
+const hasMainStoreProblem = ({ stores }: ClusterEvidence): boolean => Boolean(stores && knownNow(stores)?.[0]?.problem)
+
 const backupMissing: CauseRow = {
   id: 'backup-missing',
   find(evidence) {
-    const { backup, stores, nightly, here } = evidence
+    const { backup, nightly, here } = evidence
     const { newest, deletedHint } = knownNow(backup) ?? {}
-    // Another backup is not what a main store needs that has lost its own, or lacks those of another store.
-    if (newest === undefined || (stores && knownNow(stores)?.[0]?.problem)) return []
+    if (newest === undefined || hasMainStoreProblem(evidence)) return []
     if (newest && Date.parse(newest.finished) >= secondLastDue(evidence)) {
       const says = "The newest backup can't restore everything."
       return newest.isOutdated ? [{ says, next: ['take a new backup:  dcosctl backup'] }] : []
@@ -87,10 +89,13 @@ const backupMissing: CauseRow = {
 
 const backupUnusable: CauseRow = {
   id: 'backup-unusable',
-  find: ({ backup }) =>
-    (knownNow(backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
+  find: evidence =>
+    (knownNow(evidence.backup)?.passedOver ?? []).slice(0, 1).map(({ backup, why, isRestorable }) => ({
       says: `Backup ${backup} ${isRestorable ? 'can be restored, but does not count as good' : 'is not usable'}: ${why}.`,
-      next: [`see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`],
+      next: [
+        `see why newer backups are not ${isRestorable ? 'good' : 'usable'}:  dcosctl backup list`,
+        ...(hasMainStoreProblem(evidence) ? [] : ['take a backup:  dcosctl backup']),
+      ],
     })),
 }
 
