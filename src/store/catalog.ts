@@ -4,7 +4,15 @@ import { type Assessment, assessBackup, type Evidence } from './assessment.ts'
 import { type Cluster, readManifest, requestsAtOnce } from './backups.ts'
 import { type FinishedFolder, type Folder, isFinished, listFolders } from './folders.ts'
 import { largestManifest, type Manifest, manifestName, signatureName } from './manifest.ts'
-import { type Dated, dateBackup, datedByName, findWitnesses, latestDating, oldestFirst } from './order.ts'
+import {
+  type Dated,
+  dateBackup,
+  datedByName,
+  findDatedInFuture,
+  findWitnesses,
+  latestDating,
+  oldestFirst,
+} from './order.ts'
 import { readRestored } from './restored.ts'
 import { type Signed, type Signer, whoSigned } from './signed.ts'
 import { isArchived, type Store } from './store.ts'
@@ -81,6 +89,7 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
     .filter(folder => !isFinished(folder))
     .map(({ backup, lastWrite, bytes }) => ({ backup, lastWrite, bytes }))
   const witnesses = findWitnesses(finished, now)
+  const inFuture = findDatedInFuture(finished, now)
   const fitting = smallestFirst(finished)
   const reads = new Map<string, Promise<Read>>()
 
@@ -98,7 +107,7 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
     const [own, witness] = await Promise.all([read(folder), other && read(other)])
     if (own.is !== 'whole') return { ...own, ...datedByName(folder.backup) }
     const isCredible = witness?.is === 'whole' && witness.signed.by === 'trusted'
-    return assessBackup({ ...own, dating: dateBackup(own, isCredible ? witness : undefined, now) })
+    return assessBackup({ ...own, dating: dateBackup(own, isCredible ? witness : undefined, inFuture.has(own.backup)) })
   }
 
   return {

@@ -65,6 +65,26 @@ export function findWitnesses<T extends Received>(byName: readonly T[], now: Dat
   return witnesses
 }
 
+/** More than any mistake about a time zone. */
+const maxLeapMs = 27 * 60 * 60 * 1000
+
+/**
+ * Returns the backups whose name is later than the store's time, if the name is to blame: this host's clock doubts it,
+ * too, or names have leapt ahead while the store's clock went on. Otherwise the store's clock may just be behind.
+ * @param byName sorted by name
+ */
+export function findDatedInFuture(byName: readonly Received[], now: Date): ReadonlySet<string> {
+  const aheadMs = (one: Received) => Math.max(0, nameMs(one) - one.written.getTime())
+  const found = new Set<string>()
+  let before: Received | undefined
+  for (const one of byName) {
+    const hasLeapt = before && one.written >= before.written && aheadMs(one) - aheadMs(before) > maxLeapMs
+    if (hasLeapt || (isAheadOfStore(one) && isAfter(nameMs(one), now))) found.add(one.backup)
+    else before = one
+  }
+  return found
+}
+
 /** No later than this, whatever its manifest says: so the newest backups are found without reading all. */
 export const latestDating = (one: Received, witness: Received | undefined): Dated => ({
   backup: one.backup,
@@ -75,12 +95,10 @@ const afterBoth = (one: Received, witness: Received): Date =>
   new Date(Math.max(one.written.getTime(), nameMs(witness) + 1))
 
 /**
- * The store's clock alone proves no name wrong, because it may be behind. This host's clock, or a backup that has
- * overtaken this one, must say so, too.
  * @param witness from `findWitnesses`, if a trusted key has signed it
+ * @param isInFuture from `findDatedInFuture`
  */
-export function dateBackup(one: Readable, witness: Readable | undefined, now: Date): Dating {
-  const isInFuture = isAheadOfStore(one) && isAfter(nameMs(one), now)
+export function dateBackup(one: Readable, witness: Readable | undefined, isInFuture: boolean): Dating {
   const byName: Dating = { ...datedByName(one.backup), ...(isInFuture && { misdated: 'too-late' }) }
   if (!witness) return byName
   const [own, other] = [zxidIn(one.manifest), zxidIn(witness.manifest)]

@@ -61,6 +61,13 @@ describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', be
     expect(await prune()).toEqual([second, third])
   })
 
+  test('that holds also if it was right before', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    const [, , newest] = [take(), take(late), take(late)]
+
+    expect(await backupStatus(world, Promise.resolve([]))).toMatchObject({ newest: { backup: newest }, passedOver: [] })
+  })
+
   test('one that a host has dated 30 days late does not become the newest when that day comes', async () => {
     const { take, world } = nightlyStore({ last: 1 })
     const [, , next] = [take(late), take({ ...late, hostOffMs: 30 * dayMs }), take(late)]
