@@ -45,6 +45,12 @@ export async function updateWritten(world: WithStore, change: (before: Written) 
   await writeWhole(join(world.stateFolder, fileName), text, 0o600)
 }
 
+const maxAwaited = 1000
+
+/** Never fails: without the record, the main store still gets what is newer than its own backups. */
+export const recordAwaited = (world: WithStore, backup: string): Promise<void> =>
+  updateWritten(world, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
+
 const releasedRecord = z.object({ clusterId: z.string(), lastSuccess: z.object({ backup: backupName }) })
 
 /** The last backup of a version that kept no such record, if its journal says that it went to this store. */

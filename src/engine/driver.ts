@@ -100,11 +100,18 @@ export function contextOf({ state, ports, tell, record }: Drive, part: PartId, s
     repairs,
     token: ports.hold.token,
     finished: () => finishedActions(state),
+    planned: () => plannedActions(state),
     recordName: name => record({ event: 'step-named', part, name }),
     nameOf: step => state.names.get(step),
     signal,
     say: text => tell({ event: 'said', part, text }),
   }
+}
+
+function plannedActions({ plan }: RunState): readonly ActionData[] {
+  const planned: ActionData[] = []
+  visitPlan(plan, { step: ({ action }) => void planned.push(action) })
+  return planned
 }
 
 function finishedActions({ plan, steps }: RunState): readonly ActionData[] {

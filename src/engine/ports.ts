@@ -32,6 +32,8 @@ export interface StepContext {
   readonly token: number
   /** The actions of this run that are finished, in the order of the plan. */
   finished?(): readonly ActionData[]
+  /** The actions of all steps of the plan, in its order. */
+  planned?(): readonly ActionData[]
   /** Journals the name of what the step is about to create, so that it is found again after a crash. */
   recordName?(name: string): Promise<void>
   /** The last name that this or another step has recorded. */

@@ -19,7 +19,9 @@ import { performers } from '../../src/runs/actions.ts'
 import { checkers } from '../../src/runs/checks.ts'
 import { choose } from '../../src/runs/choose-node.ts'
 import { reportRun } from '../../src/runs/report.ts'
+import { readManifest } from '../../src/store/backups.ts'
 import { manifestName } from '../../src/store/manifest.ts'
+import { type Store, StoreError } from '../../src/store/store.ts'
 import type { World } from '../../src/world/world.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { factsOf, optionsFor } from '../runbooks/facts.ts'
@@ -32,11 +34,11 @@ const { perform } = takeBackup
 afterEach(() => void vi.restoreAllMocks())
 
 /** Only the steps of the two stages with backups. */
-function setUp() {
+function setUp(copies: readonly string[] = ['offsite']) {
   const [main, offsite] = [freshStore(), freshStore()]
   const fake = fakeWorld({ store: main, file: { copies: { offsite: { directory: offsite.where } } } })
   const options = optionsFor(facts)
-  const whole = upgrade(facts, { ...options, backup: { ...options.backup, store: main.where }, copies: ['offsite'] })
+  const whole = upgrade(facts, { ...options, backup: { ...options.backup, store: main.where }, copies })
   const stages = whole.stages
     .filter(({ id }) => id.startsWith('backup'))
     .map(stage => ({ ...stage, parts: stage.parts.filter(({ kind }) => kind === 'step') }))
@@ -161,6 +163,65 @@ test('a store that is down is a warning for each copy', async () => {
   expect(json.secondBackup).toBeDefined()
   expect(json.warnings).toMatchObject([{ part: 'backup/copy' }, { part: 'backup-2/copy' }])
   expect(text).toContain('dcosctl backup copy')
+})
+
+/** The main store takes the first backup. Then it fails in that method, until `repair`. */
+function setUpWithFailingMain(method: 'check' | 'put', copies?: readonly string[]) {
+  const all = setUp(copies)
+  const { main, disk } = all
+  const works = { check: main.check, put: main.put }
+  const isSecond = () => disk.some(at => 'part' in at && at.part === 'backup-2/take')
+  const fail = () => Promise.reject(new StoreError('denied', main.where, 'it is read-only'))
+  const failing: Pick<Store, 'check' | 'put'> = {
+    check: () => (isSecond() && method === 'check' ? fail() : works.check()),
+    put: (key, body) => (isSecond() ? fail() : works.put(key, body)),
+  }
+  Object.assign(main, failing)
+  return { ...all, repair: () => void Object.assign(main, works) }
+}
+
+test.each(['check', 'put'] as const)('if the main store fails at %s, it goes to the next one', async method => {
+  const { start, main, offsite } = setUpWithFailingMain(method)
+
+  const { json, text, ending } = await start()
+
+  expect(ending).toBeUndefined()
+  expect(namesIn(offsite)).toEqual([run, json.secondBackup].toSorted())
+  expect(await readManifest(main, 'orchard', json.secondBackup ?? '')).toMatchObject({ missing: true })
+  expect(json.warnings).toEqual([
+    { part: 'backup-2/copy', error: expect.stringMatching(/not copied to main: .*it is read-only.* is in offsite/) },
+  ])
+  expect(text).toContain('dcosctl backup copy')
+  expect(text).not.toContain('take a new backup')
+})
+
+test('it goes to no store that the plan does not name', async () => {
+  const { start, offsite } = setUpWithFailingMain('put', [])
+
+  const { json } = await start()
+
+  expect(json.warnings).toMatchObject([{ part: 'backup-2/take' }])
+  expect(readdirSync(offsite.where)).toEqual([])
+})
+
+test.each([
+  ['half a backup', 'is back', 3],
+  ['half a backup', 'still fails', 3],
+  ['a backup', 'is back', 2],
+  ['a backup', 'still fails', 2],
+])('killed with %s in the next store, and the main one %s: a resume leaves exactly one', async (left, is, takes) => {
+  const { start, resume, repair, main, offsite, disk, taken } = setUpWithFailingMain('check')
+  const name = (await start()).json.secondBackup ?? ''
+  disk.length = 1 + disk.findLastIndex(at => at.event === 'step-named')
+  if (left !== 'a backup') rmSync(join(offsite.where, 'orchard', name, manifestName))
+  if (is === 'is back') repair()
+
+  const { json } = await resume()
+
+  expect(taken).toHaveLength(takes)
+  expect(namesIn(offsite)).toEqual([run, json.secondBackup].toSorted())
+  expect(namesIn(main)).toEqual(is === 'is back' ? namesIn(offsite) : [run])
+  expect(json.warnings ?? []).toHaveLength(is === 'is back' ? 0 : 1)
 })
 
 test('it comes between masters and agents, but not for a new configuration, or a plan that was saved without it', () => {

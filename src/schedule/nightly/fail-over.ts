@@ -1,7 +1,7 @@
 // Takes the backup in the first store that works.
 import { because, remedyOf } from '../../base/errors.ts'
 import type { RunResult } from '../../runs/drive.ts'
-import { isNotFound, type Store, StoreError } from '../../store/store.ts'
+import { testStore, watchingStore } from '../../world/store-failures.ts'
 import { inStore, storeNames } from '../../world/stores.ts'
 import type { World } from '../../world/world.ts'
 
@@ -62,45 +62,5 @@ export async function inFirstWorkingStore(
   return { ...result, stores: choice(first) }
 }
 
-async function testStore(world: World): Promise<StoreError | undefined> {
-  try {
-    await (await world.store()).check()
-    return undefined
-  } catch (error) {
-    if (error instanceof StoreError) return error
-    throw error
-  }
-}
-
 const hasFailedByItself = ({ outcome }: RunResult): boolean =>
   outcome.run === 'failed' && (outcome.stop.why === 'step' || outcome.stop.why === 'gate')
-
-/** A run's result has only words for what failed. `failure`: the store's first error since it last passed its test. */
-function watchingStore(world: World): { readonly watched: World; failure(): StoreError | undefined } {
-  let first: StoreError | undefined
-  const note = (error: unknown): never => {
-    if (error instanceof StoreError && !isNotFound(error)) first ??= error
-    throw error
-  }
-  async function* noting<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
-    try {
-      yield* items
-    } catch (error) {
-      note(error)
-    }
-  }
-  const watch = (store: Store): Store => ({
-    ...store,
-    put: (key, body) => store.put(key, body).catch(note),
-    createExclusive: (key, bytes) => store.createExclusive(key, bytes).catch(note),
-    get: (key, range) => store.get(key, range).then(noting, note),
-    list: prefix => noting(store.list(prefix)),
-    delete: keys => store.delete(keys).catch(note),
-    async check() {
-      const weaknesses = await store.check().catch(note)
-      first = undefined
-      return weaknesses
-    },
-  })
-  return { watched: { ...world, store: () => world.store().then(watch, note) }, failure: () => first }
-}

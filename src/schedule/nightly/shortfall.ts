@@ -4,7 +4,7 @@ import { DcosctlError } from '../../base/errors.ts'
 import { type ClusterFile, mainStore } from '../../config/schema.ts'
 import { type CopyResult, catchUpMain, copyNewBackup, failedCopy, sayFailedCopies } from '../../copies/copy.ts'
 import { describeLosses, type StoreProblem } from '../../copies/lost.ts'
-import { updateWritten } from '../../copies/written.ts'
+import { recordAwaited } from '../../copies/written.ts'
 import { withWorldOf } from '../../lock/with-world.ts'
 import type { Assessment, Evidence } from '../../store/assessment.ts'
 import { sayGaps } from '../../store/gaps.ts'
@@ -64,9 +64,7 @@ async function spread(
   { used, others }: StoreChoice,
 ): Promise<{ readonly results: readonly CopyResult[]; readonly losses: readonly StoreProblem[] }> {
   const { backup } = manifest
-  // Without the record, the main store still gets what is newer than its own backups.
-  if (used !== mainStore)
-    await updateWritten(world, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
+  if (used !== mainStore) await recordAwaited(world, backup)
   const copied = await copyNewBackup(inStore(world, used), manifest, others)
   const working = copied.flatMap(({ to, status }) => (status === 'copied' ? to : []))
   const caughtUp =
@@ -75,8 +73,6 @@ async function spread(
       : []
   return { results: [...copied, ...caughtUp], losses: await describeLosses(world, [used, ...working]) }
 }
-
-const maxAwaited = 1000
 
 /** The manual of 0.3 and older joined backup and prune with &&. */
 const shortfall = ({ retention }: ClusterFile, what: readonly string[], next: readonly string[]): DcosctlError =>

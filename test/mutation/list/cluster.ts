@@ -178,8 +178,8 @@ export const clusterMutations: readonly Mutation[] = [
     name: 'upgrade/second-backup-checked',
     rule: 'The second backup is checked, and its failure is a warning.',
     file: 'src/upgrade/backups.ts',
-    find: 'run: name })\n    return checkBackup(world, store, name)',
-    replace: 'run: name })\n    return name',
+    find: 'run: name })\n  return checkBackup(world, store, name)',
+    replace: 'run: name })\n  return name',
     tests: ['test/upgrade/backups.test.ts'],
   },
   {
