@@ -1,5 +1,7 @@
 // Opens one side of a comparison: a backup, or the cluster as it is.
 
+import { mkdtemp } from 'node:fs/promises'
+import { join } from 'node:path'
 import { parseJson } from '../backup/objects/parse-json.ts'
 import { because, DcosctlError, Failed } from '../base/errors.ts'
 import { decodeLogArchive } from '../formats/replicated-log/archive.ts'
@@ -18,6 +20,8 @@ export interface SourceObject {
   readonly name: string
   readonly kind: string
   readonly plainBytes: number | undefined
+  /** Only in a live cluster: how many nodes have it. `open` avoids a ZooKeeper member whose files were of no use. */
+  readonly sources?: number
   /** For a live cluster, call it after reading everything. */
   content(): Content
   open(): Promise<AsyncIterable<Uint8Array>>
@@ -57,7 +61,7 @@ export async function openSnapshot(
   for (const object of source.objects) {
     say(`${source.name}: ${object.name}`)
     try {
-      if (object.kind === 'zookeeper-files') zookeeper ??= await openState(object, folder)
+      if (object.kind === 'zookeeper-files') zookeeper ??= await openStateOfAnySource(object, folder)
       else resources.push(...((await readers.get(object.kind)?.(await object.open())) ?? []))
     } catch (error) {
       throw damagedObject(source, object, error)
@@ -87,9 +91,22 @@ function damagedObject({ name }: DiffSource, object: SourceObject, error: unknow
   return new DcosctlError('CHECK_FAILED', {
     what: `${object.name} of ${name} can't be read: ${because(error)}.`,
     state: 'Nothing was changed.',
-    next: ['find out more:  dcosctl backup verify --open', 'take another one:  dcosctl backup list'],
+    next:
+      object.sources === undefined
+        ? ['find out more:  dcosctl backup verify --open', 'take another one:  dcosctl backup list']
+        : ['find out more:  dcosctl check'],
     cause: error,
   })
+}
+
+async function openStateOfAnySource(object: SourceObject, folder: string): Promise<OpenedState> {
+  for (let left = object.sources ?? 1; ; left--) {
+    try {
+      return await openState(object, await mkdtemp(join(folder, 'zookeeper-')))
+    } catch (error) {
+      if (left === 1 || !(error instanceof Failed)) throw error
+    }
+  }
 }
 
 async function openState(object: SourceObject, folder: string): Promise<OpenedState> {

@@ -79,10 +79,10 @@ export async function liveSource(world: World, signal: AbortSignal): Promise<Dif
 
 async function liveObjects(world: World): Promise<readonly PlannedObject[]> {
   if (!isEnsemble(world)) return backupObjects(await survey(world), 'files')
-  const { from } = await surveyEnsemble(world)
+  const { from, orElse } = await surveyEnsemble(world)
   // An idle ensemble has logged nothing since its election, so no copy reaches its zxid. A session is logged.
   await withPipe(world, async () => {}, { masters: [from] })
-  return [zookeeperObject('files', { from })]
+  return [zookeeperObject('files', { from, orElse })]
 }
 
 /** A comparison is not a run, and has no copies on nodes. */
@@ -91,7 +91,8 @@ const noRun = 'diff'
 function liveObject(world: World, object: PlannedObject, signal: AbortSignal): SourceObject {
   let opened: Awaited<ReturnType<typeof sourceOf>> | undefined
   return {
-    name: `${object.name} of ${object.from}`,
+    name: object.name,
+    sources: 1 + (object.orElse?.length ?? 0),
     kind: object.what,
     plainBytes: undefined,
     content() {

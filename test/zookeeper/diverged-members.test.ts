@@ -5,6 +5,8 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { decodeObject } from '../../src/backup/objects/sources.ts'
 import { takeBackup } from '../../src/backup/take-backup.ts'
 import { planOfWay } from '../../src/backup/ways.ts'
+import { openSnapshot } from '../../src/diff/opened-snapshot.ts'
+import { liveSource } from '../../src/diff/sources.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { findDoubtInEdges } from '../../src/formats/zookeeper/file-edges.ts'
 import { loadTree } from '../../src/formats/zookeeper/loaded-tree.ts'
@@ -16,6 +18,7 @@ import { readCurrentTrees } from '../../src/restore/zookeeper/current-tree.ts'
 import { differencesTo } from '../../src/restore/zookeeper/differences.ts'
 import { previewZookeeper } from '../../src/restore/zookeeper/preview.ts'
 import { once } from '../../src/store/bytes.ts'
+import * as zookeeperPipe from '../../src/survey/zookeeper-pipe.ts'
 import { sessionOptions } from '../../src/survey/zookeeper-session.ts'
 import { verdictOf } from '../checks/verdict.ts'
 import { fakeEnsemble } from '../ensemble/fake-ensemble.ts'
@@ -24,6 +27,7 @@ import { fixture, truth } from '../formats/zookeeper/fixtures.ts'
 import { znodeLines } from '../formats/zookeeper/printed.ts'
 import { unpackedFixture } from '../formats/zookeeper/run-hot-copy.ts'
 import { contextOf } from '../restore/restore-backup.ts'
+import { scratch } from '../scratch.ts'
 import { listBackups } from '../store/list-backups.ts'
 import { clusterWithFiles, copyOf, edgesOf, filesOf38, filesWithOtherData, recordings } from './member-files.ts'
 
@@ -215,6 +219,45 @@ describe('a backup', () => {
     fake.node('m3').znodes = 9
 
     expect((await take(fake)).content).toMatchObject({ from: 'm1', noMajority: true })
+  })
+
+  test('without a majority passes over the best member if its files have a gap', async () => {
+    const { fake } = clusterWithFiles('3.4.14', withLostLog(), healthy(), healthy())
+    fake.node('m2').znodes = 8
+    fake.node('m3').znodes = 9
+    const files = fake.node('m2').streams
+    files.splice(0, files.length)
+
+    expect((await take(fake)).content).toMatchObject({ from: 'm3', noMajority: true })
+  })
+
+  test('that meets a gap in the logs compares the trees, and warns although the counts agree', async () => {
+    const { fake } = clusterWithFiles('3.4.14', healthy(), withLostLog(), healthy())
+
+    expect((await take(fake)).content).toMatchObject({ from: 'm3', oddMembers: ['m2'] })
+    expect(warnings).toEqual(rebuildCommand('m2'))
+  })
+
+  test('is compared with another member if the first has a gap', async () => {
+    const { fake, copied } = clusterWithFiles('3.4.14', healthy(), withLostLog(), withLostLog())
+    const live = await liveSource(fake.world, new AbortController().signal)
+    const objects = live.objects.filter(({ kind }) => kind === 'zookeeper-files')
+
+    const { zookeeper } = await openSnapshot({ ...live, objects }, scratch(), () => {})
+
+    expect([copied.at(0) === 'm1', copied.at(-1), zookeeper?.zxid]).toEqual([false, 'm1', recordings['3.4.14']])
+  })
+
+  test('is restored by path by what the majority has, although the counts agree', async () => {
+    const { fake } = clusterWithFiles('3.4.14', withLostLog(), healthy(), healthy())
+    await take(fake)
+    const world = { ...fake.world, hosts: { ...fake.world.hosts } }
+    const pipe = vi.spyOn(zookeeperPipe, 'withPipe').mockRejectedValue(new Error('far enough'))
+    onTestFinished(() => pipe.mockRestore())
+
+    await expect(planRestore(world, 'latest', { only: 'path:/' })).rejects.toThrow('far enough')
+
+    expect((await sessionOptions(world)).dial.map(({ name }) => name)).toEqual(['m2', 'm3', 'm1'])
   })
 
   test('without a majority takes its lock on the member with most znodes', async () => {

@@ -131,8 +131,10 @@ function read(
       throw new Failed(`the copy of ZooKeeper's files of ${from} could not be restored: ${error.message}`)
     })
     const { exactAt, notes } = of
-    if (exactAt === undefined)
+    if (exactAt === undefined) {
+      rejectSource(world, from)
       throw new Failed(`ZooKeeper's files of ${from} are not exact: ${notes.map(sayNote).join('; ')}`)
+    }
     return {
       kind: 'zookeeper-files' as const,
       from,

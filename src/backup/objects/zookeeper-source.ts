@@ -21,7 +21,7 @@ export interface ChosenSource {
 }
 
 interface EarlierTries {
-  /** Members whose files made a wrong tree. */
+  /** Members whose files made a wrong tree, or none. */
   readonly rejected: Set<NodeName>
   readonly warnings: Set<string>
 }

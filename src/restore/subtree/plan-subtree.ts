@@ -11,7 +11,7 @@ import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 import type { BackupSource, Subtree } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { Manifest, ObjectOf } from '../../store/manifest.ts'
-import { compareMembers } from '../../survey/compare-members.ts'
+import { compareMembersDeeply } from '../../survey/compare-members.ts'
 import { withPipe } from '../../survey/zookeeper-pipe.ts'
 import { oldestServer } from '../../survey/zookeeper-server.ts'
 import { isEnsemble } from '../../world/kind.ts'
@@ -48,8 +48,8 @@ export async function planSubtree(world: World, backup: Manifest, options: Resto
       `see what it holds:  dcosctl backup show ${backup.backup}`,
     )
   }
-  // From here on, connections avoid an odd member.
-  const [version, compared] = await Promise.all([oldestServer(world), compareMembers(world, masterNames(world))])
+  // From here on, connections avoid an odd member. Counts would miss one that has lost a change of data.
+  const [version, compared] = await Promise.all([oldestServer(world), compareMembersDeeply(world, masterNames(world))])
   const everything = mergeRuleOf({ ...unread, removesUpTo: hex((1n << 63n) - 1n) })
   const { difference, upTo } = await withPipe(world, pipe => compare(pipe, wanted, everything))
   const subtree: Subtree = { ...unread, at, removesUpTo: hex(upTo) }
