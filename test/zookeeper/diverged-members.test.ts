@@ -255,7 +255,7 @@ describe('a backup', () => {
     const pipe = vi.spyOn(zookeeperPipe, 'withPipe').mockRejectedValue(new Error('far enough'))
     onTestFinished(() => pipe.mockRestore())
 
-    await expect(planRestore(world, 'latest', { only: 'path:/' })).rejects.toThrow('far enough')
+    await expect(planRestore(world, 'latest', { only: 'path:/', how: 'merge' })).rejects.toThrow('far enough')
 
     expect((await sessionOptions(world)).dial.map(({ name }) => name)).toEqual(['m2', 'm3', 'm1'])
   })
