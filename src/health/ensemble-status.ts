@@ -5,9 +5,10 @@ import { table } from '../cli/table.ts'
 import { type StoreState, storeStates } from '../copies/store-states.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { foldLine } from '../plan/wrap.ts'
+import { compareMemberCounts } from '../survey/compare-members.ts'
 import { useAnswersAgain } from '../survey/shared-answer.ts'
 import { serverState } from '../survey/zookeeper-server.ts'
-import type { World } from '../world/world.ts'
+import { masterNames, type World } from '../world/world.ts'
 import type { ServerState } from '../zookeeper/session/four-letter.ts'
 import { answerTo } from './ask-again.ts'
 import {
@@ -21,6 +22,7 @@ import {
 } from './backup-status.ts'
 import { backupShrunk, znodesLost } from './causes/apps.ts'
 import { asCauses } from './causes/diagnose.ts'
+import { membersDisagree } from './causes/members.ts'
 import { causeLines, remediesOf } from './causes/say-causes.ts'
 import { type Answer, type Cause, knownNow } from './cluster-status.ts'
 import { sayOr } from './status-page.ts'
@@ -57,10 +59,11 @@ export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
     const { mode, zxid, version = null } = server
     return { mode, zxid: hex(zxid), version }
   }
-  const [members, held, backup, stores, nightly] = await Promise.all([
+  const [members, compared, held, backup, stores, nightly] = await Promise.all([
     Promise.all(
       masters.map(async ({ name, address }) => ({ name, address, server: await answerTo(() => serverOf(name)) })),
     ),
+    answerTo(() => compareMemberCounts(world, masterNames(world))),
     answerTo(() => lockOf(world)),
     answerTo(() => backupStatus(world, Promise.resolve([]))),
     answerTo(() => storeStates(world)),
@@ -69,11 +72,11 @@ export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
   const lock = 'value' in held ? { value: held.value?.says ?? null } : { trouble: held.trouble }
   const areServing = members.every(({ server }) => 'value' in server)
   const upkeep = [...storeProblems(stores).flatMap(problem => problem.next), ...(knownNow(nightly)?.next ?? [])]
-  const evidence = { backup, ...largestTree(servers) }
+  const evidence = { backup, compared: knownNow(compared), ...largestTree(servers) }
   // A restore that is under way changes the tree on purpose.
   const causes = knownNow(held)
     ? []
-    : [znodesLost, backupShrunk].flatMap(({ id, find }) => asCauses(id, find(evidence)))
+    : [membersDisagree, znodesLost, backupShrunk].flatMap(({ id, find }) => asCauses(id, find(evidence)))
   const next = knownNow(held)?.run.next ?? [
     ...(areServing ? [] : ['see what to do:  dcosctl check']),
     ...remediesOf(causes),

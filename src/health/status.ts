@@ -6,6 +6,7 @@ import { storeStates } from '../copies/store-states.ts'
 import { marathonRuns } from '../marathon/marathon.ts'
 import { hasLostMajority, type MasterHealth } from '../mesos/master.ts'
 import { lastBackupPath, readLastBackup } from '../schedule/nightly/record.ts'
+import { compareMemberCounts } from '../survey/compare-members.ts'
 import { askMarathonLeader, leadsOf } from '../survey/leaders.ts'
 import { mastersWithLostLogs } from '../survey/lost-logs.ts'
 import { healthOf } from '../survey/master-health.ts'
@@ -90,6 +91,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
       longTime,
     ),
     tree: asking(() => readLiveTree(world), someTime),
+    compared: asking(() => compareMemberCounts(world, masterNames(world))),
     lastTry: asking(async () => (await readLastBackup(lastBackupPath(process.env, cluster.name), cluster.id))?.ended),
     lostLogs: asking(() => mastersWithLostLogs(world)),
     agents: asking(() => agentsOf(world)),
@@ -109,17 +111,19 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     const [agents, apps] = [ask.agents(now), ask.apps(now)]
     const locked = ask.lock(now)
     const [leftovers, onSteps] = [ask.leftovers(now, locked), Promise.all(ask.steps.map(step => step(now)))]
-    const [tree, lastTry, lostLogs, lock, backup, stores, nightly, onAgents, ...onMasters] = await Promise.all([
-      ask.tree(now).then(knownNow),
-      ask.lastTry(now).then(knownNow),
-      ask.lostLogs(now),
-      locked,
-      ask.backup(now, versions),
-      ask.stores(now),
-      ask.nightly(now),
-      ask.onAgents(now, agents, apps),
-      ...ask.onMasters.map(async ([name, look]) => [name, await look(now)] as const),
-    ])
+    const [tree, compared, lastTry, lostLogs, lock, backup, stores, nightly, onAgents, ...onMasters] =
+      await Promise.all([
+        ask.tree(now).then(knownNow),
+        ask.compared(now).then(knownNow),
+        ask.lastTry(now).then(knownNow),
+        ask.lostLogs(now),
+        locked,
+        ask.backup(now, versions),
+        ask.stores(now),
+        ask.nightly(now),
+        ask.onAgents(now, agents, apps),
+        ...ask.onMasters.map(async ([name, look]) => [name, await look(now)] as const),
+      ])
     const answers = {
       cluster,
       masters: await rows,
@@ -135,7 +139,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     const { steps: onAgentsSteps = [], behind } = knownNow(await leftovers) ?? {}
     const steps = [...(await onSteps).flatMap(answer => knownNow(answer) ?? []), ...onAgentsSteps]
     const { run, followed } = knownNow(lock) ?? {}
-    const causes = diagnose({ ...answers, nodes, ...tree, lastTry, run, followed, steps, behind, here, now })
+    const causes = diagnose({ ...answers, nodes, ...tree, compared, lastTry, run, followed, steps, behind, here, now })
     return { ...answers, causes, next: remediesOf(causes) }
   }
 }

@@ -201,6 +201,20 @@ const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, say
     'stuck since 2026-11-19 14:07 UTC: /web waits for memory. The last backup before it is OLD.',
     'dcosctl apps cancel d1',
   ],
+  'members-disagree': [
+    {
+      compared: {
+        groups: [['m1', 'm3'], ['m2']],
+        hasMajority: true,
+        differences: ['m2 has 5 znodes fewer'],
+        notCompared: [],
+        leader: 'm1',
+        serving: [],
+      },
+    },
+    'm2 has 5 znodes fewer',
+    'restore --only zookeeper --node m2',
+  ],
   'znodes-lost': [
     { znodes: 1582, backup: { value: { ...backups, newest: { ...newest, znodes: 3095 } } } },
     'it had 3095',

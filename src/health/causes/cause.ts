@@ -3,6 +3,7 @@
 import type { NodeEvidence, UnitEvidence } from '../../dcos/node-evidence.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { LastBackup } from '../../schedule/nightly/record.ts'
+import type { ComparedMembers } from '../../survey/compare-members.ts'
 import { type Answer, type Cause, type ClusterAnswers, knownNow, type Symptom } from '../cluster-status.ts'
 import type { Leftovers } from '../leftovers.ts'
 
@@ -27,6 +28,8 @@ export interface ClusterEvidence extends ClusterAnswers {
   /** How many ZooKeeper has. */
   readonly znodes?: number | undefined
   readonly zxid?: string | undefined
+  /** The numbers of znodes of its members. */
+  readonly compared?: ComparedMembers | undefined
   /** How the last backup on this host ended. */
   readonly lastTry?: LastBackup['ended'] | undefined
   readonly now: Date

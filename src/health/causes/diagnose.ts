@@ -5,6 +5,7 @@ import { appCauses, lossCauses } from './apps.ts'
 import type { CauseRow, ClusterEvidence, Found } from './cause.ts'
 import { hostCauses } from './hosts.ts'
 import { agentsBehind, stepRunning } from './leftovers.ts'
+import { membersDisagree } from './members.ts'
 import { serviceCauses } from './services.ts'
 import { followingFrom, symptomsOf } from './symptoms.ts'
 import { backupCauses, backupLost, halfUpgraded } from './upkeep.ts'
@@ -41,6 +42,7 @@ const withoutRun = [
   stepRunning,
   ...hostCauses,
   ...serviceCauses,
+  membersDisagree,
   noAnswerYet,
   unexplained,
   halfUpgraded,
@@ -72,7 +74,7 @@ export function diagnose(evidence: ClusterEvidence): readonly Cause[] {
 
 /** For what is found without `diagnose`, and explains no symptom. */
 export const asCauses = (id: string, found: readonly Found[]): readonly Cause[] =>
-  found.map(({ says, next }) => ({ id, nodes: [], says: asSentence(says), next, explains: [] }))
+  found.map(({ says, next, nodes = [] }) => ({ id, nodes, says: asSentence(says), next, explains: [] }))
 
 /** Names of nodes keep their case. */
 const asSentence = (text: string): string =>
