@@ -6,8 +6,12 @@ import { expect, test } from 'vitest'
 import { scratch } from '../scratch.ts'
 
 const url = `git+file://${resolve(import.meta.dirname, '../..')}`
+// `npm run --silent` would pass its log level on, and hide the error that the last test reads.
 const install = (folder: string, ...flags: readonly string[]) =>
-  spawnSync('npm', ['install', '--prefix', folder, ...flags, url], { cwd: folder, encoding: 'utf8' })
+  spawnSync('npm', ['install', '--loglevel=notice', '--prefix', folder, ...flags, url], {
+    cwd: folder,
+    encoding: 'utf8',
+  })
 
 test.each([
   [[], 'node_modules/.bin/dcosctl'],
