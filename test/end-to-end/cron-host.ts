@@ -39,7 +39,7 @@ export interface CronHost {
   end(): Promise<void>
 }
 
-export const library = (): string | undefined =>
+const library = (): string | undefined =>
   ['x86_64', 'aarch64'].map(cpu => `/usr/lib/${cpu}-linux-gnu/faketime/libfaketime.so.1`).find(path => existsSync(path))
 
 /** Why there can be none on this machine; undefined where there can. */

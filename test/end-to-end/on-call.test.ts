@@ -1,14 +1,18 @@
 // @module-tag extended
 // @module-tag long
 // Nights on call: each incident is solved by typing only what dcosctl suggests, from `dcosctl status` on. See `spendNight`.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
+import { newRunName } from '../../src/engine/runs.ts'
+import { manifestBytes, parseManifest } from '../../src/store/manifest.ts'
+import { signature } from '../../src/store/signed.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 import { notInstalled, unless } from '../needs.ts'
-import { cronHost, cronUnavailable, library } from './cron-host.ts'
+import { ownKey } from '../signing.ts'
+import { cronHost, cronUnavailable } from './cron-host.ts'
 import { incidents } from './incidents.ts'
 import { spendNight } from './on-call.ts'
 import { clusterFileOf } from './operator.ts'
@@ -50,8 +54,10 @@ describe('nights on call', unless(why), () => {
     onTestFinished(() => host.end())
     const store = { directory: join(host.folder, 'backups') }
     writeFileSync(join(host.folder, 'dcosctl.yaml'), stringify({ ...clusterFileOf(lab, store.directory), store }))
-    const daysAgo = `LD_PRELOAD=${library()} FAKETIME=-4d FAKETIME_DONT_FAKE_MONOTONIC=1`
-    expect(await host.type(`mkdir backups; ${daysAgo} dcosctl backup`)).toMatchObject({ exit: 0 })
+    expect(await host.type('mkdir backups; dcosctl backup')).toMatchObject({ exit: 0 })
+    backdate(join(store.directory, 'lab'), host.begun()[0] ?? '', 4)
+    // This host's records have the backup's first name.
+    rmSync(join(host.home, '.local/state/dcosctl/lab'), { recursive: true })
 
     const night = await spendNight(
       async line => {
@@ -62,7 +68,21 @@ describe('nights on call', unless(why), () => {
     )
 
     keepTranscript('nightly backups stopped', night)
+    expect(night.transcript).toContain('No backup since')
     expect(night.isSolved, night.transcript).toBe(true)
     expect(Object.keys(host.crontabs())).toEqual(['dcosctl-lab'])
   })
 })
+
+/** Makes a backup older. A faked clock would not: dcosctl notices it, and dates the backup by the masters'. */
+function backdate(folder: string, backup: string, days: number): void {
+  const then = new Date(Date.now() - days * 86_400_000)
+  const name = newRunName(then, backup.slice(-4))
+  renameSync(join(folder, backup), join(folder, name))
+  const path = join(folder, name, 'manifest.json')
+  const times = { started: then.toISOString(), finished: then.toISOString() }
+  const bytes = manifestBytes({ ...parseManifest(readFileSync(path)), ...times, backup: name })
+  writeFileSync(path, bytes)
+  writeFileSync(`${path}.sig`, signature(bytes, ownKey))
+  utimesSync(path, then, then)
+}
