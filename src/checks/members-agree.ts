@@ -1,6 +1,7 @@
 // Objects to taking a ZooKeeper member down while those that stay up have different data.
 import { adviseOnDisagreement, disagree, findOddMembers, formatDisagreement } from '../cluster/member-comparison.ts'
 import { compareNames } from '../cluster/ranks.ts'
+import { afterAbandoning } from '../plan/abandon-advice.ts'
 import type { NodeName, Verdict } from '../plan/types.ts'
 import { type ComparedMembers, compareMembers } from '../survey/compare-members.ts'
 import type { World } from '../world/world.ts'
@@ -38,7 +39,7 @@ export async function objectToDisagreement(
       saw: `ZooKeeper: ${formatDisagreement(found)}`,
       wanted: 'the same data on all that stay up',
       // A paused run keeps the lock that a restore needs.
-      remedy: `abandon this run if it is paused, then ${adviseOnDisagreement(found, found.leader)}`,
+      remedy: afterAbandoning(adviseOnDisagreement(found, found.leader)),
     }
   )
 }

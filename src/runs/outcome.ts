@@ -6,6 +6,7 @@ import { compareNames } from '../cluster/ranks.ts'
 import type { RunOutcome, Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
+import { advisesAbandoning } from '../plan/abandon-advice.ts'
 import { formatAccepted } from '../plan/format-accepted.ts'
 import { offersOverride, overrideCommand } from '../plan/override.ts'
 import { ranges } from '../plan/ranges.ts'
@@ -71,7 +72,9 @@ const paused = (run: string, stop: Stop, state: RunState, frozen: readonly strin
  * @param hasFrozenSettings whether its plan and the cluster file differ
  */
 export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = false): readonly string[] {
-  const resume = 'then continue:  dcosctl run resume'
+  const resume = advisesAbandoning(stop.remedy)
+    ? 'or keep this run, and continue once the check passes:  dcosctl run resume'
+    : 'then continue:  dcosctl run resume'
   const abandon = hasFrozenSettings
     ? "to use the cluster file's values, end this run, and start a new one:  dcosctl run abandon --reason '…'"
     : "or give up:  dcosctl run abandon --reason '…'"

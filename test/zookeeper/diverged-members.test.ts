@@ -7,6 +7,7 @@ import { takeBackup } from '../../src/backup/take-backup.ts'
 import { planOfWay } from '../../src/backup/ways.ts'
 import { openSnapshot } from '../../src/diff/opened-snapshot.ts'
 import { liveSource } from '../../src/diff/sources.ts'
+import { initialState } from '../../src/engine/state.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { findDoubtInEdges } from '../../src/formats/zookeeper/file-edges.ts'
 import { loadTree } from '../../src/formats/zookeeper/loaded-tree.ts'
@@ -17,6 +18,7 @@ import { planRestore } from '../../src/restore/plan-restore.ts'
 import { readCurrentTrees } from '../../src/restore/zookeeper/current-tree.ts'
 import { differencesTo } from '../../src/restore/zookeeper/differences.ts'
 import { previewZookeeper } from '../../src/restore/zookeeper/preview.ts'
+import { nextWhenPaused } from '../../src/runs/outcome.ts'
 import { once } from '../../src/store/bytes.ts'
 import * as zookeeperPipe from '../../src/survey/zookeeper-pipe.ts'
 import { sessionOptions } from '../../src/survey/zookeeper-session.ts'
@@ -134,6 +136,21 @@ describe.each(['others-are-well', 'others-can-fill'] as const)('the gate %s', as
 
     expect(await without(fake, 'm3')).toMatchObject({ well: false, remedy: rebuildCommand('m2') })
     expect(await without(fake, 'm2')).toMatchObject({ well: true })
+  })
+
+  test('does not advise to resume a run after it was abandoned', async () => {
+    const fake = withCounts(28, 8, 28)
+    const plan = await planOfWay(fake.world, { store: '/backups', encryption: 'none' }, {}, 'ana')
+    const by = { user: 'ana', host: 'desk', pid: 1, token: 1 }
+    const { remedy = '' } = await without(fake, 'm3')
+
+    const next = nextWhenPaused(
+      { part: 'masters/m3/others', why: 'gate', reason: '', remedy },
+      initialState({ event: 'run-started', run: 'r1', plan, by }),
+    )
+
+    expect(next[0]).toMatch(/^abandon this run/)
+    expect(next.filter(line => line.includes('run resume'))).toEqual([expect.stringMatching(/^or /)])
   })
 
   test('passes if nothing can be compared, or the master is down already', async () => {
