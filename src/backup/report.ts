@@ -1,7 +1,7 @@
 // Shows backups: a table of all, or the details of one.
 
 import { table } from '../cli/table.ts'
-import { counted } from '../cluster/list-some.ts'
+import { counted, listAll } from '../cluster/list-some.ts'
 import { ageOf } from '../config/duration.ts'
 import { sayBytes } from '../output/bytes.ts'
 import { capitalized } from '../output/one-line.ts'
@@ -69,6 +69,21 @@ function sayStoreClock(newest: AssessedBackup | undefined): readonly string[] {
   return [`The store's clock was ${behind} behind that of the newest backup. Compare the clocks:  timedatectl`]
 }
 
+const maxNamed = 3
+
+/** Each reason once, with the backups that it is about. */
+function limitLines(assessed: readonly AssessedBackup[]): readonly string[] {
+  const notes = assessed.flatMap((one, row) =>
+    explainRestoresCell(one).map(reason => ({ reason, row, name: one.backup })),
+  )
+  return [...Map.groupBy(notes, ({ reason }) => reason)].map(([reason, those]) => {
+    const names = those.map(({ name }) => name)
+    const areInARow = those.every(({ row }, at) => row - at === those[0]?.row)
+    const range = `${names.length} backups from ${names[0]} to ${names.at(-1)}`
+    return `${names.length > maxNamed && areInARow ? range : listAll(names)}: ${reason}`
+  })
+}
+
 export function backupTable({ assessed, archived, damaged, foreign, leftovers }: Backups, now: Date): string {
   const rows = assessed.map(one => [
     one.backup,
@@ -92,7 +107,7 @@ export function backupTable({ assessed, archived, damaged, foreign, leftovers }:
   if (newest !== undefined && now.getTime() - Date.parse(newest) > twoDays)
     lines.push(`No backup for ${ageOf(newest, now, 1)}. See why:  dcosctl backup schedule show`)
   lines.push(...assessed.flatMap(({ manifest }) => sayGaps(manifest)))
-  lines.push(...new Set(assessed.flatMap(explainRestoresCell)), ...signerLines(assessed))
+  lines.push(...limitLines(assessed), ...signerLines(assessed))
   for (const { backup } of archived) lines.push(`Archived: ${backup}, can't be read until you retrieve it`)
   for (const { backup, why } of damaged) lines.push(`Damaged: ${backup}: ${why}`)
   lines.push(...assessed.flatMap(sayProblems), ...sayStoreClock(assessed.at(-1)))

@@ -76,9 +76,7 @@ export function explainRestoresCell(backup: Assessment & Evidence): readonly str
   const needed = restores.flatMap(({ what }) => objectsFor(manifest, what).map(({ name }) => name))
   const others = damaged.filter(name => !needed.includes(name))
   const beside = `${listSome(others)} ${others.length === 1 ? 'is' : 'are'} damaged, which does not stop a restore.`
-  return [...sayLimits(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])].map(
-    reason => `${cell}: ${reason}`,
-  )
+  return [...sayLimits(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])]
 }
 
 /** What is wrong with the replicated logs, whatever the masters run now; usually nothing. */

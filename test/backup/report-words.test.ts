@@ -11,11 +11,12 @@ const flat = (text: string) => text.replaceAll(/\s+/g, ' ')
 
 test('`parts` is explained if a file is lost that no restore reads', async () => {
   const { take, store, world } = nightlyStore({ last: 1 })
-  await store.delete([`orchard/${take()}/control/dcosctl.yaml.zst`])
+  const backup = take()
+  await store.delete([`orchard/${backup}/control/dcosctl.yaml.zst`])
 
   const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
 
-  expect(list).toContain('parts: control/dcosctl.yaml.zst is damaged, which does not stop a restore.')
+  expect(list).toContain(`${backup}: control/dcosctl.yaml.zst is damaged, which does not stop a restore.`)
 })
 
 test.each([

@@ -56,7 +56,7 @@ test('after an upgrade an older backup restores parts, a newer one all, and a re
   expect(list).toMatch(/^2026-11-19T020000Z-1111 .* parts +stored/m)
   expect(list).toMatch(/^2026-11-20T020000Z-2222 .* all +stored/m)
   expect(list).toContain(
-    `parts: ZooKeeper as a whole and the replicated logs can't be restored now: the backup ${tooOld}.`,
+    `${older.backup}: ZooKeeper as a whole and the replicated logs can't be restored now: the backup ${tooOld}.`,
   )
   expect(backupText(assessed(older, { running }))).toContain(tooOld)
   expect(backupText(assessed(newer, { running }))).toContain('Everything in it can be restored now.')
@@ -64,11 +64,21 @@ test('after an upgrade an older backup restores parts, a newer one all, and a re
   await expect(refused).rejects.toThrow(`${older.backup} ${tooOld}`)
 })
 
+test('a note is said once for all backups that it is about', () => {
+  const later = [2, 3, 4].map(hour => ({ ...older, backup: `2026-11-19T0${hour + 1}0000Z-1111` }))
+  const [one, , last] = later.map(({ backup }) => backup)
+
+  expect(listed([older, ...later.slice(0, 1), newer], ['2.2.1'])).toContain(`${older.backup} and ${one}: ZooKeeper`)
+  expect(listed([older, ...later, newer], ['2.2.1'])).toContain(`4 backups from ${older.backup} to ${last}: ZooKeeper`)
+})
+
 test('without a cluster each says into which version it can be restored', () => {
   const list = listed([older, newer], [])
 
   expect(list).toMatch(/^2026-11-19T020000Z-1111 .* 2\.1\.1 +stored/m)
-  expect(list).toContain('2.1.1: ZooKeeper as a whole and the replicated logs can be restored only into DC/OS 2.1.1.')
+  expect(list).toContain(
+    `${older.backup}: ZooKeeper as a whole and the replicated logs can be restored only into DC/OS 2.1.1.`,
+  )
   expect(backupText(assessed(newer)).replaceAll(/\s+/g, ' ')).toContain('only into DC/OS 2.2.1.')
 })
 
