@@ -32,6 +32,11 @@ export interface CopyResult {
   readonly remedy?: string | undefined
 }
 
+type SourcedResult = CopyResult & { readonly from: string }
+
+const withSource = (from: string, results: readonly CopyResult[]): readonly SourcedResult[] =>
+  results.map(result => ({ from, ...result }))
+
 /** From the store of `world` to the others. */
 export async function copyNewBackup(
   world: World,
@@ -61,12 +66,12 @@ export async function catchUpMain(
   world: World,
   sources: readonly string[],
   { plan = false, newBackup }: { readonly plan?: boolean; readonly newBackup?: string },
-): Promise<readonly CopyResult[]> {
+): Promise<readonly SourcedResult[]> {
   if (sources.length === 0 || (await findLostBackup(world))?.isHidden === false) return []
   const [store, { awaited }] = [await world.store(), await readWritten(world)]
   const { assessed } = await backupsInStore(world, mainStore)
   const newest = assessed.findLast(({ backup, problem }) => !problem && backup !== newBackup)
-  const results: CopyResult[] = []
+  const results: SourcedResult[] = []
   const isWanted = async (one: AssessedBackup) =>
     (!newest || oldestFirst(one, newest) > 0 || awaited.includes(one.backup)) &&
     !results.some(({ backup, status }) => backup === one.backup && status !== 'failed') &&
@@ -75,7 +80,7 @@ export async function catchUpMain(
   for (const from of sources) {
     // The copy to that store reports why it fails.
     const source = await backupsInStore(world, from).catch(() => undefined)
-    if (source) results.push(...(await fill(world, source, mainStore, { from, plan }, isWanted)))
+    if (source) results.push(...withSource(from, await fill(world, source, mainStore, { from, plan }, isWanted)))
     else hasSeenAll = false
   }
   if (awaited.length > 0 && hasSeenAll && !plan && !hasFailed(results))
@@ -94,7 +99,7 @@ interface CopyFlags {
 export async function copyMissing(
   world: World,
   flags: CopyFlags,
-): Promise<Report<{ readonly from: string; readonly backups: readonly CopyResult[] }>> {
+): Promise<Report<{ readonly from: string; readonly backups: readonly SourcedResult[] }>> {
   const { from = mainStore, plan, quiet } = flags
   if (copyNames(world).length === 0)
     throw wrongUsage(
@@ -108,7 +113,7 @@ export async function copyMissing(
   for (const to of storeNames(world).filter(name => name !== from)) {
     const copied = await fill(world, source, to, { from, plan }).catch(error => [failedCopy(to, error)])
     if (isChosen && !plan && !hasFailed(copied)) await forgetLoss(inStore(world, to))
-    results.push(...copied)
+    results.push(...withSource(from, copied))
   }
 
   const losses = await describeFoundLosses(world, lost, ({ store, backup }) =>

@@ -12,6 +12,9 @@ const largestZnode = z.object({ path: z.string(), bytes: count }).exactOptional(
 /** ZooKeeper's members had different data, and no majority had that of this copy. */
 const noMajority = z.literal(true).exactOptional()
 
+/** Those that differed from the majority. */
+const oddMembers = z.array(z.string()).exactOptional()
+
 /** `before-upgrade`: the way back from an upgrade or a new configuration. */
 export const backupPurpose = z.enum(['before-upgrade'])
 export type BackupPurpose = z.infer<typeof backupPurpose>
@@ -51,6 +54,7 @@ export const objectKinds = [
     committed: z.string().exactOptional(),
     largestZnode,
     noMajority,
+    oddMembers,
   }),
   object('zookeeper-znodes', {
     from,
@@ -59,6 +63,7 @@ export const objectKinds = [
     claim: z.enum(['exact', 'except', 'fuzzy']),
     largestZnode,
     noMajority,
+    oddMembers,
   }),
   object('replicated-logs', {
     from,

@@ -3,7 +3,7 @@
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { brokenRules } from '../../src/config/rules.ts'
 import { copyMissing } from '../../src/copies/copy.ts'
 import { backupList } from '../../src/copies/list.ts'
@@ -14,6 +14,7 @@ import { recordRemoval, wasRemoved } from '../../src/store/removed.ts'
 import type { Store } from '../../src/store/store.ts'
 import { verifyStores } from '../../src/verify/verify-backups.ts'
 import { fakeWorld } from '../fake-world.ts'
+import { scratch } from '../scratch.ts'
 import { signingInTests } from '../signing.ts'
 import { keys } from '../store/conformance.ts'
 import { backupAt, takeBackupAt } from '../store/history.ts'
@@ -117,6 +118,20 @@ test.for([
   const { text } = await backupList(world, undefined)
   expect(text).toContain(`Damaged: ${third}: mesos/state.json.zst `)
   expect(text).toContain(`Store main lacks a good copy of ${third}`)
+})
+
+test('a prune that deletes gives its decisions, too', async () => {
+  const { main, world, names } = await twoStores(2)
+  vi.stubEnv('XDG_STATE_HOME', scratch())
+  onTestFinished(() => void vi.unstubAllEnvs())
+
+  const { json } = await pruneStores(world, { plan: false, store: 'main', quiet: true })
+
+  expect(await names(main)).toEqual([second, third])
+  expect(json).toMatchObject({
+    status: 'finished',
+    decisions: [{ backup: first, isKept: false }, { isKept: true }, { isKept: true }],
+  })
 })
 
 test('a verification that 0.1 recorded is not said to be signed by a stranger', async () => {

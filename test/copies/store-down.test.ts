@@ -66,8 +66,9 @@ test('`backup copy` fills the main store, also from another host', async () => {
   const { putBack, names, host } = await afterFailover()
   putBack()
 
-  const { text } = await copyMissing(host('other').world, { plan: false, quiet: false })
+  const { text, json } = await copyMissing(host('other').world, { plan: false, quiet: false })
 
+  expect(json.backups).toEqual([{ from: 'offsite', to: 'main', backup: nameOn(21), status: 'copied' }])
   expect(text).toBe(`Copied ${nameOn(21)} to main.`)
   expect(await names('main')).toEqual([20, 21].map(nameOn))
 })

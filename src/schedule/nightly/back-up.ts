@@ -1,6 +1,7 @@
 // Takes a backup as cron and people ask for it: waits for its turn, and notifies everyone of the end.
 
 import { setTimeout as pause } from 'node:timers/promises'
+import { type Disagreement, findDisagreement } from '../../backup/disagreement.ts'
 import { planBackup } from '../../backup/plan.ts'
 import { prepareSignature } from '../../backup/signature-notes.ts'
 import type { WayFlags } from '../../backup/ways.ts'
@@ -23,10 +24,10 @@ import { catalogOf } from '../../survey/newest-backup.ts'
 import type { ConfigFlag } from '../../world/open-store.ts'
 import { copyNames, inStore, requireStoreName, storeNames } from '../../world/stores.ts'
 import type { World } from '../../world/world.ts'
-import { type BackupResult, inFirstWorkingStore } from './fail-over.ts'
+import { inFirstWorkingStore } from './fail-over.ts'
 import { isQuietRun, type NightFlags, startsAfter, whenBusy } from './options.ts'
 import { refuseWhatNeedsAPerson } from './unattended.ts'
-import { type Watching, withNotifications } from './watch.ts'
+import { type WatchedRun, type Watching, withNotifications } from './watch.ts'
 
 interface BackupFlags extends WayFlags, NightFlags, RunFlags, ConfigFlag {
   readonly unattended: boolean
@@ -34,12 +35,18 @@ interface BackupFlags extends WayFlags, NightFlags, RunFlags, ConfigFlag {
   readonly store?: string | undefined
 }
 
+interface BackupEnding extends RunEnding {
+  readonly store: string
+  /** Only if ZooKeeper's members had different data. */
+  readonly disagreement?: Disagreement
+}
+
 /** Answers `dcosctl backup`. @param keepNumbers runs after an unattended one */
 export async function backUpAsAsked(
   flags: BackupFlags,
   complain: (line: string) => void,
   keepNumbers: (world: World) => Promise<void>,
-): Promise<Report<(RunEnding & { readonly store: string }) | ReturnType<typeof planJson>>> {
+): Promise<Report<BackupEnding | ReturnType<typeof planJson>>> {
   const environment = process.env
   const { file, path, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, environment, process.cwd()))
   // Every other command says them: they are no reason for a mail at night.
@@ -51,7 +58,7 @@ export async function backUpAsAsked(
   }
   const quiet = isQuietRun(flags)
   const watching = { file, configPath: path, environment, skipBeside: flags.unattended, complain }
-  const { left: result, ending } = await backUpAndNotify(watching, { ...flags, quiet })
+  const { left: result, ending, own } = await backUpAndNotify(watching, { ...flags, quiet })
   // The backup is in the store, and everybody was notified: what fails here costs only the numbers.
   if (flags.unattended)
     await withWorldOf(file, keepNumbers).catch(error =>
@@ -60,7 +67,12 @@ export async function backUpAsAsked(
   const { text, json } = reportRun(result)
   const { used = mainStore, others = [] } = result.stores ?? {}
   const copied = others.map(name => `Copied to ${name}.`)
-  return { text: quiet ? '' : [text, ...copied].join('\n'), json: { ...json, store: used }, ending }
+  const disagreement = own && findDisagreement(own.manifest)
+  return {
+    text: quiet ? '' : [text, ...copied].join('\n'),
+    json: { ...json, store: used, ...(disagreement && { disagreement }) },
+    ending,
+  }
 }
 
 /** Also tries what an unattended backup needs: its keys and the stores. */
@@ -79,10 +91,7 @@ async function planOnly(file: ClusterFile, flags: BackupFlags, environment: Node
 }
 
 /** @throws the error of a backup that never began */
-async function backUpAndNotify(
-  watching: Watching,
-  flags: BackupFlags,
-): Promise<{ readonly left: BackupResult; readonly ending: DcosctlError | undefined }> {
+async function backUpAndNotify(watching: Watching, flags: BackupFlags): Promise<WatchedRun> {
   const { file, environment, complain } = watching
   const busy = whenBusy(flags)
   await pause(startsAfter(flags, file.cluster.id) * 1000)

@@ -21,10 +21,13 @@ interface Planned extends Pick<PrunePlan, 'decisions'> {
   readonly fates: PrunePlan['decisions']
 }
 
+/** The decisions are those of the plan: the run keeps more if a backup can't be read back. */
+type Pruned = RunEnding & Pick<PrunePlan, 'decisions'>
+
 export const pruneStores = (world: World, flags: PruneFlags) =>
   inEveryStore(world, flags.store, one => pruneStore(one, flags), { isChanging: !flags.plan })
 
-async function pruneStore(world: World, flags: PruneFlags): Promise<Report<Planned | RunEnding>> {
+async function pruneStore(world: World, flags: PruneFlags): Promise<Report<Planned | Pruned>> {
   const now = new Date()
   const planned = await planPrune(world, now)
   const { plan, decisions } = planned
@@ -36,7 +39,8 @@ async function pruneStore(world: World, flags: PruneFlags): Promise<Report<Plann
   const { startRun } = await import('../../runs/start.ts')
   const { reportRun } = await import('../../runs/report.ts')
   const report = reportRun(await startRun(world, plan, { ...flags, quiet }))
-  return { ...report, ending: report.ending ?? readBackError(world), ...(quiet && { text: '' }) }
+  const json = { ...report.json, decisions }
+  return { ...report, json, ending: report.ending ?? readBackError(world), ...(quiet && { text: '' }) }
 }
 
 function readBackError(world: World): DcosctlError | undefined {

@@ -38,9 +38,14 @@ export interface Watching {
 }
 
 /** `ending` is undefined if there is a new backup that lacks nothing, in every store. */
-export type Watched =
-  | { readonly left: BackupResult; readonly ending: DcosctlError | undefined }
-  | { readonly left: undefined; readonly ending: Error }
+export type Watched = WatchedRun | { readonly left: undefined; readonly ending: Error }
+
+export interface WatchedRun {
+  readonly left: BackupResult
+  readonly ending: DcosctlError | undefined
+  /** The new backup, if it could be read. */
+  readonly own?: AssessedBackup | undefined
+}
 
 /**
  * `work` calls `begin` once it is clear that it won't be skipped. Errors of `work` are returned.
@@ -106,6 +111,7 @@ export async function withNotifications(
     const told: Watched = left
       ? {
           left,
+          own,
           ending: came.ending
             ? aged(isThere ? endingWithBackup(left, came.ending) : came.ending)
             : shortfall && withAge(shortfall, watching),

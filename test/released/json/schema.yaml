@@ -952,6 +952,8 @@
   .objects[].content.members[].name: string
   .objects[].content.noMajority: boolean
   .objects[].content.notCompared: string
+  .objects[].content.oddMembers: array
+  .objects[].content.oddMembers[]: string
   .objects[].content.purpose: string
   .objects[].content.recipients: array
   .objects[].content.recipients[]: string
@@ -1267,6 +1269,10 @@ backup:
   .behind[].lostId: string
   .behind[].node: string
   .behind[].saw: string
+  .disagreement: object
+  .disagreement.hasMajority: boolean
+  .disagreement.oddMembers: array
+  .disagreement.oddMembers[]: string
   .dropped: array
   .dropped[]: string
   .run: string
@@ -1297,6 +1303,7 @@ backup copy:
   .backups: array
   .backups[]: object
   .backups[].backup: string
+  .backups[].from: string
   .backups[].remedy: string
   .backups[].status: '"copied" | "failed" | "planned"'
   .backups[].to: string
