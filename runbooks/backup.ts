@@ -167,8 +167,8 @@ const ofControlHost = (purpose: BackupPurpose | undefined): readonly PlannedObje
   { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
 ]
 
-/** Seconds. Changes need a backup that is younger than this. */
-const freshFor = 3600
+/** Changes need a backup that is younger than this. */
+const maxBackupAgeSeconds = 3600
 
 /** For all runbooks that need a backup. */
 export const backUp = (
@@ -185,7 +185,12 @@ export const backUp = (
     ...(mayLack && { mayLack }),
     objects: [...objects, ...ofControlHost(purpose)],
   }),
-  gate('fresh', 'The backup was read back and verified', { ask: 'backup-fresh', atMost: freshFor }, patience),
+  gate(
+    'fresh',
+    'The backup was read back and verified',
+    { ask: 'backup-fresh', atMost: maxBackupAgeSeconds },
+    patience,
+  ),
 ]
 
 function notesOf(way: RunningWay): readonly string[] {

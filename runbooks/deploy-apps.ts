@@ -146,7 +146,7 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
   }
 }
 
-function groupStep({ isNew, ...group }: GroupChange, within: number) {
+function groupStep({ isNew, ...group }: GroupChange, timeoutSeconds: number) {
   const { id, enforceRole, dependencies } = group
   const settings = notes(
     enforceRole !== undefined && `enforceRole ${enforceRole}`,
@@ -155,7 +155,7 @@ function groupStep({ isNew, ...group }: GroupChange, within: number) {
   return step(partOf(id), [`${isNew ? 'Create' : 'Update'} the group ${id}`, ...settings].join(', '), {
     do: 'put-group',
     ...group,
-    within,
+    within: timeoutSeconds,
   } as const)
 }
 

@@ -169,7 +169,7 @@ export function fakeNode(
       address,
       run: async (script, options) => run(cluster, node, script, options),
       stream: async (script, options) => streamOf(node, script, options),
-      connect: async (port, { within }) => zookeeperLine(node, port, within),
+      connect: async (port, { timeoutMs }) => zookeeperLine(node, port, timeoutMs),
       http: async request => http(cluster, node, request),
       put: async path => {
         if (path.endsWith('/reconnected')) return
@@ -276,10 +276,12 @@ function streamOf(node: FakeNode, script: string, options: StreamOptions): Reada
 }
 
 /** ZooKeeper's port: a line that answers one word. */
-function zookeeperLine(node: FakeNode, port: number, within: number): Duplex {
+function zookeeperLine(node: FakeNode, port: number, timeoutMs: number): Duplex {
   if (!node.reachable) throw unreachable(node.name)
   if (port !== 2181 || node.zookeeper === 'closed')
-    throw new PortClosed(node.name, { what: `nobody listens at port ${port} of ${node.name} (asked for ${within} ms)` })
+    throw new PortClosed(node.name, {
+      what: `nobody listens at port ${port} of ${node.name} (asked for ${timeoutMs} ms)`,
+    })
   const line = new Duplex({
     read() {},
     write(word: Buffer, _encoding, done) {
@@ -359,7 +361,7 @@ const html = '<!DOCTYPE html>\n<html><body>It works!</body></html>'
 async function failing(
   { name }: FakeNode,
   fault: HttpFault,
-  { port, path, within }: HttpRequest,
+  { port, path, timeoutMs }: HttpRequest,
 ): Promise<ServiceAnswer> {
   const answer = (status: number, text: string, headers = {}) => ({ status, headers, body: Buffer.from(text) })
   switch (fault) {
@@ -376,8 +378,8 @@ async function failing(
     case 'closed':
       throw new PortClosed(name, { what: `nobody listens at port ${port} of ${name}` })
     case 'slow':
-      await new Promise(resolve => setTimeout(resolve, within).unref())
-      throw new TimeLimitPassed(name, { what: `${name} did not answer ${path} within ${within} ms` })
+      await new Promise(resolve => setTimeout(resolve, timeoutMs).unref())
+      throw new TimeLimitPassed(name, { what: `${name} did not answer ${path} within ${timeoutMs} ms` })
   }
 }
 

@@ -45,8 +45,8 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     if (command.length === 0)
       throw wrongUsage('There is no command to run.', 'put it after two dashes:  dcosctl node exec m1 -- uptime')
     // 0 would mean no limit to the node.
-    const within = Math.max(1, durationOf('timeout', flags.timeout))
-    const order = { command, as: flags.sudo ? 'root' : 'login', within } as const
+    const timeoutSeconds = Math.max(1, durationOf('timeout', flags.timeout))
+    const order = { command, as: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
     return withWorld(flags, async world => {
       const nodes = await chooseNodes(world, { ...flags, names: argv.map(String) })
       const results = await execOnNodes(world, nodes, order, executed => {

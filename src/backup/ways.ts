@@ -35,8 +35,8 @@ export interface WayFlags {
   readonly quiet?: boolean | undefined
 }
 
-/** Seconds. An election takes a few, and a starting server up to twenty (initLimit). */
-const quorumWithin = 30
+/** An election takes a few, and a starting server up to twenty (initLimit). */
+const quorumTimeoutSeconds = 30
 
 /** @throws DcosctlError REFUSED if it can't be done that way, or you must accept a risk first */
 export async function planOfWay(
@@ -49,9 +49,9 @@ export async function planOfWay(
   if (flags.way === 'stopped') requireDcos(world.file, '--way stopped')
   await reachOne(world, masterNames(world)) // Don't wait for a quorum if SSH fails everywhere.
   const patience = patienceOf(world.file)
-  const within = Math.min(quorumWithin, patience.cluster.within)
+  const timeoutSeconds = Math.min(quorumTimeoutSeconds, patience.cluster.within)
   const quorum = await pollUntil(
-    within,
+    timeoutSeconds,
     () => lookForQuorum(world),
     seen => seen === 'serves',
     (_, left) => waiting('a ZooKeeper quorum', left),
@@ -76,7 +76,7 @@ export async function planOfWay(
     // If the leader just went down, the next one has to recover first.
     const ask = () => catchOutage(planFromServing(world, { ...options, way }, patience.cluster))
     const seen = await pollUntil(
-      within,
+      timeoutSeconds,
       ask,
       answer => 'got' in answer,
       (_, left) => waiting('a Mesos leader and a Marathon leader', left),

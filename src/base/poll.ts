@@ -3,12 +3,12 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 /** Asks once a second until the answer is well, for so many seconds; then gives the last one as it is. `waiting` hears each answer that is not. */
 export async function pollUntil<T>(
-  within: number,
+  timeoutSeconds: number,
   ask: () => Promise<T>,
   isWell: (answer: T) => boolean,
   waiting: (answer: T, secondsLeft: number) => void = () => {},
 ): Promise<T> {
-  const until = performance.now() + within * 1000
+  const until = performance.now() + timeoutSeconds * 1000
   for (;;) {
     const answer = await ask()
     const left = until - performance.now()

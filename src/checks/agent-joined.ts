@@ -6,7 +6,9 @@ import type { Ask } from './checker.ts'
 
 export const agentJoined: Ask<'agent-joined'> = async ({ node }, world) => {
   const wanted = 'registered with the id on its disk'
-  const id = (await askAsRoot(world, node, agentIdScript, { purpose: "reading the agent's id", within: 15_000 })).trim()
+  const id = (
+    await askAsRoot(world, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
+  ).trim()
   const listed = (await readAgents(world)).agents.filter(agent => nameOfAgent(world, agent) === node)
   const standing = listed.find(agent => agent.id === id)?.standing ?? 'not registered'
   if (standing === 'not registered' || standing === 'not active')

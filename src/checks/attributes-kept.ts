@@ -9,7 +9,7 @@ import { askAsRoot } from '../survey/node.ts'
 import { serviceOn } from '../world/world.ts'
 import type { Ask } from './checker.ts'
 
-const scriptWithin = 30_000
+const scriptTimeoutMs = 30_000
 
 export const attributesKept: Ask<'attributes-kept'> = async ({ node, version, reinstalls }, world) => {
   const wanted = 'the attributes and resources that it has now'
@@ -18,7 +18,7 @@ export const attributesKept: Ask<'attributes-kept'> = async ({ node, version, re
   if (!flags) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
   const said = await askAsRoot(world, node, agentSettingsScript, {
     purpose: "reading the agent's settings",
-    within: scriptWithin,
+    timeoutMs: scriptTimeoutMs,
   })
   const settings = settingsAfterStart(said, reinstalls)
   if (!settings) return { well: false, saw: `systemd on ${node} does not say which files its agent reads`, wanted }

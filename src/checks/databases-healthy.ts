@@ -26,7 +26,7 @@ export const databasesHealthy: Ask<'databases-healthy'> = ({ masters }, world) =
     const { exit, stdout } = await host.run(diagnoseEtcdScript, {
       purpose: 'checking etcd',
       as: 'root',
-      within: 60_000,
+      timeoutMs: 60_000,
     })
     if (exit !== 0) return `has no healthy etcd: ${stdout.trim().split('\n').at(-1) || `exit ${exit}`}`
     if (stdout.trim() === 'none') return undefined

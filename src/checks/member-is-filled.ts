@@ -49,6 +49,6 @@ async function idProblem(world: World, node: string, others: readonly string[]):
 
 async function idOf({ hosts }: World, node: string): Promise<string> {
   const host = await hosts.host(node)
-  const options = { purpose: "reading ZooKeeper's id", as: zookeeperData, args: [zookeeperIdFile], within: 15_000 }
+  const options = { purpose: "reading ZooKeeper's id", as: zookeeperData, args: [zookeeperIdFile], timeoutMs: 15_000 }
   return (await host.run('head -c 20 "$1"', options)).stdout.trim()
 }

@@ -4,7 +4,7 @@ import { asRootOn, restartOn, units } from '../dcos/units.ts'
 import { askNode } from '../survey/node.ts'
 import type { Ask } from './checker.ts'
 
-const checksWithin = 120_000
+const checksTimeoutMs = 120_000
 
 export const nodeIsWell: Ask<'node-is-well'> = async ({ node, role, version, packages }, { hosts }) => {
   const wanted = `DC/OS ${version}, services running, DC/OS' own checks passing`
@@ -22,7 +22,7 @@ export const nodeIsWell: Ask<'node-is-well'> = async ({ node, role, version, pac
     const ran = await host.run(checkRunnerScript, {
       purpose: "running DC/OS' checks",
       as: 'root',
-      within: checksWithin,
+      timeoutMs: checksTimeoutMs,
     })
     wrong.push(...failedChecks(ran.stdout))
     if (!hasChecks(ran.stdout)) passed = 'this release has no checks of its own'

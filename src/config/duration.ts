@@ -2,8 +2,8 @@
 
 const units = { d: 86_400, h: 3600, m: 60, s: 1 } as const
 
-/** Seconds. A timer that is set for longer fires at once (Node.js: 2^31 - 1 ms). */
-export const longestWait = 24 * units.d
+/** A timer that is set for longer fires at once (Node.js: 2^31 - 1 ms). */
+export const maxWaitSeconds = 24 * units.d
 export const longestWaitText = '24d'
 
 /** Seconds, or undefined if the text is not a duration. */

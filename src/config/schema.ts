@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { chosenNamePattern } from '../cluster/node-name.ts'
 import { parseCron } from '../formats/cron-expression.ts'
 import { parseSigner } from '../store/signed.ts'
-import { longestWait, longestWaitText, parseDuration } from './duration.ts'
+import { longestWaitText, maxWaitSeconds, parseDuration } from './duration.ts'
 
 // Each schema is used a few times only: compiling it would take longer than it saves.
 z.config({ jitless: true })
@@ -17,7 +17,7 @@ const age = (byDefault: string) => z.string().refine(isDuration, noDuration).def
 const wait = z
   .string()
   .refine(isDuration, noDuration)
-  .overwrite(text => ((parseDuration(text) ?? 0) > longestWait ? longestWaitText : text))
+  .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? longestWaitText : text))
 
 const duration = (byDefault: string) => wait.default(byDefault)
 

@@ -7,7 +7,7 @@ import { Secret } from '../base/secret.ts'
 import { readTypedFile } from '../files/small-file.ts'
 import type { SecretSource } from './schema.ts'
 
-const commandWithin = 30_000
+const commandTimeoutMs = 30_000
 /** Bytes. Node limits the output of commands to the same size. */
 const longestSecret = 1024 * 1024
 
@@ -24,7 +24,7 @@ async function readFrom(what: string, source: SecretSource, environment: NodeJS.
     if ('file' in source) return await readTypedFile(source.file, longestSecret)
     // Node's children don't inherit what nohup ignores.
     const command = isSighupIgnored(environment) ? `trap '' HUP; ${source.command}` : source.command
-    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandWithin })
+    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandTimeoutMs })
     return stdout
   } catch (error) {
     const cause = 'command' in source ? 'the command failed' : because(error)

@@ -150,8 +150,8 @@ export function readNodeEvidence(output: string): NodeEvidence {
 
 const positive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.test(text) && Number(text)) || undefined
 
-/** Seconds. One that systemd has just started again, and that complains, is about to end again. */
-const lastsAtLeast = 30
+/** One that systemd has just started again, and that complains, is about to end again. */
+const minUptimeSeconds = 30
 
 function unitIn(service: WatchedService, value: (name: string) => string | undefined): UnitEvidence | undefined {
   const unit = units[service]
@@ -165,7 +165,7 @@ function unitIn(service: WatchedService, value: (name: string) => string | undef
   if (state === 'inactive' || state === 'failed')
     return { service, is: 'stopped', seconds: since('InactiveEnter'), log }
   const seconds = since('ExecMainStart')
-  const endsAgain = log !== undefined && property('NRestarts') !== '0' && (seconds ?? 0) < lastsAtLeast
+  const endsAgain = log !== undefined && property('NRestarts') !== '0' && (seconds ?? 0) < minUptimeSeconds
   const isRestarting = /^(auto-restart|start-pre)/.test(property('SubState') ?? '') || endsAgain
   const [, port, pid, name] = /^(\d{1,5}) ([1-9]\d{1,8}) (.{1,64})$/.exec(value(`taken ${unit}`) ?? '') ?? []
   const [found, wanted] = [value(`owner ${unit}`), property('User')]

@@ -39,12 +39,12 @@ interface Runs {
       readonly purpose: string
       readonly as: 'login'
       readonly args: readonly string[]
-      readonly within: number
+      readonly timeoutMs: number
     },
   ): Promise<{ readonly exit: number; readonly stdout: string; readonly stderr: string }>
 }
 
-const fetchWithin = 60_000
+const fetchTimeoutMs = 60_000
 
 /** Fetched by a node, since a workstation often can't reach the bootstrap server. */
 export const fetchScript = (host: Runs, url: string): Promise<string> =>
@@ -62,7 +62,12 @@ export async function fetchScriptDigest(host: Runs, url: string): Promise<string
 }
 
 async function fetchThrough(host: Runs, script: string, url: string): Promise<string> {
-  const ran = await host.run(script, { purpose: 'downloading a script', as: 'login', args: [url], within: fetchWithin })
+  const ran = await host.run(script, {
+    purpose: 'downloading a script',
+    as: 'login',
+    args: [url],
+    timeoutMs: fetchTimeoutMs,
+  })
   if (ran.exit !== 0)
     throw new Failed(`can't fetch ${withoutCredentials(url)}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
   return ran.stdout

@@ -15,7 +15,7 @@ import { backupSource } from './sources.ts'
 export type Searched = { readonly path: string } | { readonly group: string }
 
 /** It is only a hint, and a large ZooKeeper takes its time. No further backup is begun after these milliseconds. */
-const searchesFor = 15_000
+const searchTimeoutMs = 15_000
 const looksBack = 31
 const mostShown = 5
 
@@ -43,7 +43,7 @@ export async function sayEarlierStates(
         for (const [what, how] of await differences(earlier, later, searched))
           if (!found.has(what)) found.set(what, `${what}: ${name} (${how})`)
       })
-      if (found.size >= ('path' in searched ? 1 : mostShown) || performance.now() - began > searchesFor) return
+      if (found.size >= ('path' in searched ? 1 : mostShown) || performance.now() - began > searchTimeoutMs) return
     }
   })
   await waitingFor('the backups before', backup, search).catch(() => undefined)

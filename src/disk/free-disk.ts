@@ -74,7 +74,7 @@ async function leftOn(
     purpose: 'deleting unused files',
     args: [...limitArguments(limits), kind, how],
     stdin: Buffer.from(items.map(({ identity, name }) => `${identity}\t${name}\n`).join('')),
-    within: within[how],
+    timeoutMs: within[how],
   })
   return readLeft(left)
 }

@@ -42,7 +42,7 @@ async function freeOn({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<
   const { stdout } = await host.run(freeSpaceScript, {
     purpose: 'measuring free space',
     as: 'login',
-    within: 10_000,
+    timeoutMs: 10_000,
     maxBytes: longestAnswer,
   })
   return stdout.split('\n').flatMap(line => {

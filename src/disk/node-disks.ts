@@ -10,11 +10,14 @@ import { deletableFunctions } from './deletable.ts'
 export const mostListed = 1000
 
 /** Seconds, also for a disk on which a task has made millions of files. What is left then has no size. */
-const measuredFor = 480
+const measureTimeoutSeconds = 480
 
 /** Measures a folder for two minutes at most. Arguments: see `deletableFunctions`. */
-export const nodeDiskScriptFor = (places: DiskPlaces, within = measuredFor): string => `${deletableFunctions(places)}
-hasTime() { [ "$(($(date +%s) - now))" -lt ${within} ]; }
+export const nodeDiskScriptFor = (
+  places: DiskPlaces,
+  timeoutSeconds = measureTimeoutSeconds,
+): string => `${deletableFunctions(places)}
+hasTime() { [ "$(($(date +%s) - now))" -lt ${timeoutSeconds} ]; }
 bytes() { hasTime && timeout 120 du -skx \${2-} -- "$1" 2>/dev/null | { ! read -r kib _ || echo $((kib * 1024)); }; }
 # Size and free space in KiB, and where it is mounted.
 disk() {

@@ -16,7 +16,7 @@ import { type NodeDisks, nodeDiskScript, readNodeDisks } from './node-disks.ts'
 type SurveyedNode = { readonly node: NodeName } & (NodeDisks | { readonly error: string })
 
 /** Milliseconds: a large disk takes minutes to measure. */
-const within = 15 * 60_000
+const timeoutMs = 15 * 60_000
 
 export function diskLimitsOf({ file }: Pick<World, 'file'>): DiskLimits {
   const { packagesAfter, containersAfter, journalAfter, zookeeperSnapshots: snapshots } = file.disk
@@ -63,4 +63,4 @@ async function surveyNodes(world: World, nodes: readonly NodeName[]): Promise<re
 }
 
 const disksOf = async (world: World, node: NodeName, args: readonly string[]): Promise<NodeDisks> =>
-  readNodeDisks(await askAsRoot(world, node, nodeDiskScript, { purpose: 'measuring its disks', args, within }))
+  readNodeDisks(await askAsRoot(world, node, nodeDiskScript, { purpose: 'measuring its disks', args, timeoutMs }))

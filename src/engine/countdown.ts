@@ -31,7 +31,7 @@ class NoAnswer extends Failed {
 }
 
 /** In seconds. Checks have shorter limits of their own; this one is for those that hang. */
-const timeToAnswer = 60
+const answerTimeoutSeconds = 60
 
 /** In seconds. */
 const shortestPause = 0.1
@@ -62,7 +62,7 @@ export function startCountdown({ within, every, steady }: TimeLimit, clock: Cloc
       const begun = clock.monotonic()
       const over = new AbortController()
       const signal = AbortSignal.any([stopping, over.signal])
-      const limit = Math.max(left(), pauseLength, timeToAnswer * 1000)
+      const limit = Math.max(left(), pauseLength, answerTimeoutSeconds * 1000)
       const late = pause(clock, limit, over.signal).then((): never => {
         throw new NoAnswer(`no answer within ${limit / 1000} s`)
       })

@@ -12,7 +12,7 @@ import type { Look, Performer, Ports, StepContext } from './ports.ts'
 import { inPlan } from './state.ts'
 
 /** How long a performer may take to stop following a step, in milliseconds. */
-const timeToLetGo = 10_000
+const abortTimeoutMs = 10_000
 
 /**
  * Returns `undefined` if the step is done. Between the last check of the lock and `perform` nothing
@@ -107,7 +107,7 @@ async function followed<T>({ leaving, ports }: Drive, performing: Promise<T>): P
   const ended = await unlessAborted(performing, leaving)
   if (ended) return ended
   const enough = new AbortController()
-  pause(ports.clock, timeToLetGo, enough.signal).then(() => enough.abort())
+  pause(ports.clock, abortTimeoutMs, enough.signal).then(() => enough.abort())
   try {
     return await unlessAborted(performing, enough.signal)
   } finally {

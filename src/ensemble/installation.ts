@@ -34,10 +34,10 @@ export interface ServerSetup {
 
 export class UnreadableSettings extends Failed {}
 
-const within = 30_000
+const timeoutMs = 30_000
 
 export const processesOn = async (host: Host, as: Asker): Promise<HostProcesses> =>
-  readProcesses(await outputOf(host, 'looking for ZooKeeper', processesScript, { as, within }))
+  readProcesses(await outputOf(host, 'looking for ZooKeeper', processesScript, { as, timeoutMs }))
 
 interface Source extends Pick<ServerProcess, 'user' | 'config'> {
   /** Makes a path of the settings absolute. */
@@ -47,7 +47,12 @@ interface Source extends Pick<ServerProcess, 'user' | 'config'> {
 /** Files are read as the server's user, who chose their names. @throws UnreadableSettings */
 async function readInstallation(host: Host, as: Asker, { user, config, place }: Source): Promise<ServerSetup> {
   const read = async (path: string): Promise<string> => {
-    const options = { purpose: "reading ZooKeeper's settings", as: as === 'root' ? { user } : as, args: [path], within }
+    const options = {
+      purpose: "reading ZooKeeper's settings",
+      as: as === 'root' ? { user } : as,
+      args: [path],
+      timeoutMs,
+    }
     const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', options)
     if (exit === 0) return stdout
     throw new UnreadableSettings(`${path} can't be read (${endOfOutput(stderr).replace(/^.*: /s, '')})`)

@@ -60,5 +60,5 @@ export async function installStandInUnit(
   const { clientPort, runAs, dataDir, start = '' } = member
   const beginning = `config=${quote(config)} dataDir=${quote(dataDir)}${waitOrStart}`
   const args = [standInUnit(clientPort), runAs, dataDir, startFileOf(member), beginning, String(pid ?? ''), start]
-  await outputOf(host, 'writing a unit for ZooKeeper', script, { as: 'root', args, within: 120_000 })
+  await outputOf(host, 'writing a unit for ZooKeeper', script, { as: 'root', args, timeoutMs: 120_000 })
 }

@@ -49,7 +49,7 @@ export async function upkeepOf(
   const output = await outputOf(host, 'looking at its disks', script, {
     as: 'root',
     args: [runAs, dataDir, dataLogDir],
-    within: 30_000,
+    timeoutMs: 30_000,
   })
   const time = Number(/^time (\d+)$/m.exec(output)?.[1])
   const [, snapshots, bytes] = /^snapshots (\d+) (\d+)$/m.exec(output) ?? []

@@ -20,16 +20,16 @@ import type { Answer } from './cluster-status.ts'
 /** Milliseconds. */
 interface Pace {
   /** How long one round waits for an answer. Later rounds get it then. */
-  readonly within: number
+  readonly timeoutMs: number
   /** For how long an answer is good enough. */
-  readonly goodFor: number
+  readonly maxAgeMs: number
 }
 
 export type AskAgain<T, About extends unknown[] = []> = (now: Date, ...about: About) => Promise<Answer<T>>
 
 export function askAgain<T, About extends unknown[] = []>(
   question: (...about: About) => Promise<T>,
-  { within, goodFor }: Pace,
+  { timeoutMs, maxAgeMs }: Pace,
 ): AskAgain<T, About> {
   let last: { readonly value: T; readonly at: Date } | undefined
   let failure: { readonly trouble: string; readonly isDown?: true } | undefined
@@ -45,12 +45,12 @@ export function askAgain<T, About extends unknown[] = []>(
 
   return async (now, ...about) => {
     const age = last ? now.getTime() - last.at.getTime() : Number.POSITIVE_INFINITY
-    if (last && failure === undefined && age < goodFor) return { value: last.value }
+    if (last && failure === undefined && age < maxAgeMs) return { value: last.value }
     underWay ??= ask(now, about)
-    const answer = await inTime(underWay, within)
+    const answer = await inTime(underWay, timeoutMs)
     if (answer && 'value' in answer) return answer
     // A store that always takes ten seconds is no trouble.
-    if (!answer && last && failure === undefined && age < goodFor + 3 * within) return { value: last.value }
+    if (!answer && last && failure === undefined && age < maxAgeMs + 3 * timeoutMs) return { value: last.value }
     return { ...(answer ?? failure ?? pending), ...(last ? { last } : {}) }
   }
 }
@@ -88,5 +88,5 @@ export async function answerTo<T>(question: () => Promise<T>): Promise<Answer<T>
   }
 }
 
-const inTime = <T>(answer: Promise<T>, within: number): Promise<T | undefined> =>
-  Number.isFinite(within) ? Promise.race([answer, pause(within, undefined, { ref: false })]) : answer
+const inTime = <T>(answer: Promise<T>, timeoutMs: number): Promise<T | undefined> =>
+  Number.isFinite(timeoutMs) ? Promise.race([answer, pause(timeoutMs, undefined, { ref: false })]) : answer

@@ -34,7 +34,7 @@ export interface CheckResult extends Omit<Verdict, 'well' | 'remedy'> {
 }
 
 /** Milliseconds for one check: a minute, and three seconds for each batch of nodes. */
-export const checkWithin = (nodes: number): number => 60_000 + Math.floor(nodes / nodesAtOnce) * 3_000
+export const checkTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / nodesAtOnce) * 3_000
 
 export interface History extends Past {
   /** Saves or prints numbers of what the checks saw. */
@@ -52,9 +52,9 @@ export async function runHealthChecks(
   // Agents that nobody can list, since no master leads, are not asked either.
   const agents = isEnsemble(world) ? [] : await discoverAgents(world).catch(() => [])
   const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
-  const within = Math.max(checkWithin(masterNames(world).length + agents.length), ...requested)
+  const timeoutMs = Math.max(checkTimeoutMs(masterNames(world).length + agents.length), ...requested)
   const look = () => {
-    const signal = AbortSignal.timeout(within)
+    const signal = AbortSignal.timeout(timeoutMs)
     const observed = observe(world, signal, past)
     return { observed, answer: (check: HealthCheck, limit: number) => answerOf(check.ask(observed, limit), signal) }
   }

@@ -8,13 +8,13 @@ import { checkHistory } from './history.ts'
 import { observe } from './observed.ts'
 import { takeReading } from './reading.ts'
 
-/** Milliseconds. The gates of an upgrade get it; what is asked here has shorter limits of its own. */
-const within = 60_000
+/** The gates of an upgrade get it; what is asked here has shorter limits of its own. */
+const timeoutMs = 60_000
 
 /** Numbers of a service that does not answer are left out. @throws if this machine's disk fails */
 export async function keepNumbers(world: World, environment: Environment): Promise<void> {
   if (isEnsemble(world)) return
-  const observed = observe(world, AbortSignal.timeout(within), { past: [], period: 0 })
+  const observed = observe(world, AbortSignal.timeout(timeoutMs), { past: [], period: 0 })
   await checkHistory.record(environment, world.file.cluster.name, await takeReading(observed))
   await recordFreeSpace(world, [...world.nodes.keys()], environment)
 }

@@ -11,7 +11,8 @@ export async function sayStrictMode(world: World, checks: readonly CheckResult[]
     const isStrict = await firstThatAnswers(masterNames(world), async master => {
       const host = await world.hosts.host(master)
       return (
-        (await host.run(isStrictScript, { purpose: 'checking for strict mode', as: 'root', within: 10_000 })).exit === 0
+        (await host.run(isStrictScript, { purpose: 'checking for strict mode', as: 'root', timeoutMs: 10_000 }))
+          .exit === 0
       )
     })
     return isStrict ? noStrictMode : undefined

@@ -6,9 +6,8 @@ import type { ClusterStatus } from './cluster-status.ts'
 import { oneLook } from './status.ts'
 import { statusPage } from './status-page.ts'
 
-/** Milliseconds. */
-const redrawsEvery = 500
-const printsAfter = 5000
+const redrawIntervalMs = 500
+const printDelayMs = 5000
 
 /** All of it goes to stderr. A terminal fills in; elsewhere the page is printed once, if it takes long. */
 export async function statusWithProgress(world: World): Promise<ClusterStatus> {
@@ -16,8 +15,8 @@ export async function statusWithProgress(world: World): Promise<ClusterStatus> {
   const page = async (): Promise<string> => statusPage(await soFar(), new Date())
   const showWaiting = hideWaiting()
   const timer = canRedraw(process.stderr)
-    ? setInterval(async () => showForNow((await page()).split('\n')), redrawsEvery)
-    : setTimeout(async () => toStderr(`${await page()}\n\nWaiting for the rest …\n\n`), printsAfter)
+    ? setInterval(async () => showForNow((await page()).split('\n')), redrawIntervalMs)
+    : setTimeout(async () => toStderr(`${await page()}\n\nWaiting for the rest …\n\n`), printDelayMs)
   try {
     return await whole
   } finally {

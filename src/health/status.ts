@@ -57,18 +57,18 @@ export async function causesInCluster(world: World): Promise<readonly Cause[]> {
   return causes.filter(cause => !backupCauses.some(({ id }) => id === cause.id))
 }
 
-/** Asks all of it each time it is called. @param within milliseconds that one round takes at most */
-export const statusRounds = (world: World, within: number): ((now: Date) => Promise<ClusterStatus>) =>
-  rounds(world, (question, goodFor = 0) => askAgain(question, { within, goodFor }))
+/** Asks all of it each time it is called. @param timeoutMs milliseconds that one round takes at most */
+export const statusRounds = (world: World, timeoutMs: number): ((now: Date) => Promise<ClusterStatus>) =>
+  rounds(world, (question, maxAgeMs = 0) => askAgain(question, { timeoutMs, maxAgeMs }))
 
-/** Milliseconds. For questions that run scripts as root or open a session with ZooKeeper. */
-const someTime = 15_000
+/** For questions that run scripts as root or open a session with ZooKeeper. */
+const shortMaxAgeMs = 15_000
 /** For those that read the store, or log in to agents. */
-const longTime = 60_000
+const longMaxAgeMs = 60_000
 
 type Asking = <T, About extends unknown[]>(
   question: (...about: About) => Promise<T>,
-  goodFor?: number,
+  maxAgeMs?: number,
 ) => AskAgain<T, About>
 
 function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterStatus> {
@@ -78,28 +78,28 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
   const ask = {
     marathonLeader: asking(() => askMarathonLeader(world)),
     masters: masters.map(master => askMaster(world, master, asking)),
-    onMasters: masters.map(({ name }) => [name, asking(() => lookAtNode(world, name), someTime)] as const),
+    onMasters: masters.map(({ name }) => [name, asking(() => lookAtNode(world, name), shortMaxAgeMs)] as const),
     onAgents: asking(
       async (agents: Promise<Answer<Agents>>, apps: Promise<Answer<Apps>>) =>
         lookAtAgents(world, knownNow(await agents), knownNow(await apps)),
-      longTime,
+      longMaxAgeMs,
     ),
-    steps: masters.map(({ name }) => asking(() => findStepOn(world, name), someTime)),
+    steps: masters.map(({ name }) => asking(() => findStepOn(world, name), shortMaxAgeMs)),
     leftovers: asking(
       async (lock: Promise<Answer<{ readonly agents: readonly string[] } | undefined>>) =>
         findLeftoversOnAgents(world, knownNow(await lock)?.agents ?? []),
-      longTime,
+      longMaxAgeMs,
     ),
-    tree: asking(() => readLiveTree(world), someTime),
+    tree: asking(() => readLiveTree(world), shortMaxAgeMs),
     compared: asking(() => compareMemberCounts(world, masterNames(world))),
     lastTry: asking(async () => (await readLastBackup(lastBackupPath(process.env, cluster.name), cluster.id))?.ended),
     lostLogs: asking(() => mastersWithLostLogs(world)),
     agents: asking(() => agentsOf(world)),
     apps: asking(() => appsOf(world)),
-    lock: asking(() => lockOf(world), someTime),
-    backup: asking((versions: Promise<readonly string[]>) => backupStatus(world, versions), longTime),
-    stores: asking(() => storeStates(world), longTime),
-    nightly: asking(() => nightlyHere(cluster.name), longTime),
+    lock: asking(() => lockOf(world), shortMaxAgeMs),
+    backup: asking((versions: Promise<readonly string[]>) => backupStatus(world, versions), longMaxAgeMs),
+    stores: asking(() => storeStates(world), longMaxAgeMs),
+    nightly: asking(() => nightlyHere(cluster.name), longMaxAgeMs),
   }
   return async now => {
     // No question rejects, and all are under way before the first is waited for.
@@ -148,7 +148,7 @@ const unknownVersion = 'unknown'
 
 function askMaster(world: World, { name, address }: Pick<MasterRow, 'name' | 'address'>, asking: Asking) {
   const ask = {
-    version: asking(async () => (await askNode(world, name)).version ?? unknownVersion, someTime),
+    version: asking(async () => (await askNode(world, name)).version ?? unknownVersion, shortMaxAgeMs),
     zookeeper: asking(async () => (await serverState(world, name)).mode),
     mesos: asking(() => healthOf(world, name)),
     // Unlike other questions, an instance does not pass this one on to the leader.

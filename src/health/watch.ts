@@ -20,36 +20,37 @@ const leftOut = ['one-version', 'no-deployments']
 const watched = healthChecks.filter(({ id, isBasic }) => isBasic && !leftOut.includes(id))
 
 /** Milliseconds between two rounds of checks. */
-const checksEvery = 30_000
+const checksIntervalMs = 30_000
 
 /** Seconds between two rounds. @throws DcosctlError USAGE */
 export function roundsEvery(stream: { readonly isTTY?: boolean }, text: string): number {
   if (!stream.isTTY) throw wrongUsage('--watch needs a terminal.', 'print the page once:  dcosctl status')
-  const every = durationOf('every', text)
-  if (every < 1) throw wrongUsage(`--every ${text} is too often.`, 'ask once a second at most:  --every 1s')
-  return every
+  const intervalSeconds = durationOf('every', text)
+  if (intervalSeconds < 1) throw wrongUsage(`--every ${text} is too often.`, 'ask once a second at most:  --every 1s')
+  return intervalSeconds
 }
 
-/** @param every seconds. Answers with the last status, if there was one. */
+/** @param intervalSeconds seconds. Answers with the last status, if there was one. */
 export async function watchStatus(
   world: World,
   stream: NodeJS.WriteStream,
-  every: number,
+  intervalSeconds: number,
   { stop: interrupted, off }: Pick<Listening, 'stop' | 'off'> = listen(),
 ): Promise<ClusterStatus | undefined> {
   const stop = AbortSignal.any([interrupted, watchForWriteFailure(stream)])
-  const within = every * 1000
-  const ask = statusRounds(world, within)
-  const askChecks = askAgain(() => failedChecks(world), { within, goodFor: checksEvery })
+  const timeoutMs = intervalSeconds * 1000
+  const ask = statusRounds(world, timeoutMs)
+  const askChecks = askAgain(() => failedChecks(world), { timeoutMs, maxAgeMs: checksIntervalMs })
   const screen = pageScreen(stream)
   let last: ClusterStatus | undefined
 
-  const draw = () => screen.draw(watchLines(world.file.cluster.name, last, { now: new Date(), every }, stream.rows))
+  const draw = () =>
+    screen.draw(watchLines(world.file.cluster.name, last, { now: new Date(), intervalSeconds }, stream.rows))
   stream.on('resize', draw)
   try {
     draw()
     while (!stop.aborted) {
-      const round = pause(within, undefined, { signal: stop }).catch(() => undefined)
+      const round = pause(timeoutMs, undefined, { signal: stop }).catch(() => undefined)
       const status = (await unlessAborted(statusNow(ask, askChecks, new Date()), stop))?.got
       if (!status) break
       last = status
@@ -91,11 +92,11 @@ async function statusNow(
 function watchLines(
   cluster: string,
   status: ClusterStatus | undefined,
-  { now, every }: { readonly now: Date; readonly every: number },
+  { now, intervalSeconds }: { readonly now: Date; readonly intervalSeconds: number },
   rows: number,
 ): readonly string[] {
   const time = `${now.toISOString().slice(11, 19)} UTC`
-  const how = `every ${every} s, Ctrl-C to quit`
+  const how = `every ${intervalSeconds} s, Ctrl-C to quit`
   const head = [`${cluster}, ${time}`.padEnd(textColumns - how.length) + how, '']
   return [...head, ...(status ? fitted(statusBlocks(status, now), rows - head.length) : ['Asking the cluster …'])]
 }

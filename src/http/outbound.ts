@@ -32,8 +32,8 @@ export class NoWayOut extends Failed {
 }
 
 /** Milliseconds for each of the two ways. Callers allow ten seconds for both. */
-const oneWayWithin = 4500
-const connectWithin = 10_000
+const attemptTimeoutMs = 4500
+const connectTimeoutMs = 10_000
 
 /** For `http.request` or `https.request`. It keeps connections open. */
 export function agentFor(protocol: string, outbound: Outbound): http.Agent {
@@ -57,18 +57,18 @@ export async function connectOutbound(destination: Destination, outbound: Outbou
   const { host, isTls } = destination
   const socket = await connectTcp(destination, outbound)
   if (!isTls) return socket
-  return ready(tls.connect({ socket, host, servername: serverName(host) }), 'secureConnect', connectWithin)
+  return ready(tls.connect({ socket, host, servername: serverName(host) }), 'secureConnect', connectTimeoutMs)
 }
 
 /** Proxies of companies often lead only to the internet, and servers inside answer directly. */
 async function connectTcp(destination: Destination, { environment, warn }: Outbound): Promise<Socket> {
   const { host, port } = destination
-  const direct = (within: number) => ready(net.connect({ host, port, noDelay: true }), 'connect', within)
+  const direct = (timeoutMs: number) => ready(net.connect({ host, port, noDelay: true }), 'connect', timeoutMs)
   const proxy = proxyFor(destination, environment)
-  if (proxy === undefined) return direct(connectWithin)
+  if (proxy === undefined) return direct(connectTimeoutMs)
   const answer = await tunnel(proxy, destination)
   if ('socket' in answer) return answer.socket
-  const socket = await direct(oneWayWithin).catch(error => Promise.reject(new NoWayOut(answer.refusal, error)))
+  const socket = await direct(attemptTimeoutMs).catch(error => Promise.reject(new NoWayOut(answer.refusal, error)))
   warn(`Add ${host} to NO_PROXY: it was reached directly, because ${answer.refusal}.`)
   return socket
 }
@@ -92,7 +92,7 @@ async function tunnel(
     headers: { host: path, ...(login && { 'proxy-authorization': login }) },
     agent: false,
   })
-  const timer = setTimeout(() => request.destroy(timedOut()), oneWayWithin)
+  const timer = setTimeout(() => request.destroy(timedOut()), attemptTimeoutMs)
   try {
     const [{ statusCode }, socket] = await once(request.end(), 'connect')
     if (statusCode === 200) return { socket }
@@ -111,8 +111,8 @@ export const basicLogin = ({ username, password }: URL): string | undefined =>
     ? `Basic ${Buffer.from(percentDecoded(`${username}:${password}`)).toString('base64')}`
     : undefined
 
-async function ready(socket: Socket, event: 'connect' | 'secureConnect', within: number): Promise<Socket> {
-  const timer = setTimeout(() => socket.destroy(timedOut()), within)
+async function ready(socket: Socket, event: 'connect' | 'secureConnect', timeoutMs: number): Promise<Socket> {
+  const timer = setTimeout(() => socket.destroy(timedOut()), timeoutMs)
   await once(socket, event).finally(() => clearTimeout(timer))
   return socket
 }

@@ -53,7 +53,7 @@ export interface DiscoveredCluster {
   readonly jumpMaster: string | undefined
 }
 
-const within = 30_000
+const timeoutMs = 30_000
 
 /** @throws DcosctlError REFUSED if the host is neither a DC/OS master nor runs ZooKeeper, or a node can't be reached */
 export async function discover(
@@ -65,7 +65,7 @@ export async function discover(
     say(`Asking ${input.master} …`)
     const host = await logins.reachFirst()
     const as = await whoAsks(host, say)
-    const { roles } = readNode((await host.run(nodeScript, { purpose: 'reading its role', as, within })).stdout)
+    const { roles } = readNode((await host.run(nodeScript, { purpose: 'reading its role', as, timeoutMs })).stdout)
     const isEnsemble =
       input.expected === 'zookeeper'
         ? !roles.includes('master')
@@ -92,7 +92,7 @@ async function ask(hosts: Logins, as: RunAs, say: (text: string) => void): Promi
   const first = hosts.first.name
   const host = await hosts.host(first)
   const { clusterId, detectIp } = await askMaster(host, as)
-  if ((await host.run(isStrictScript, { purpose: 'checking for strict mode', as, within })).exit === 0)
+  if ((await host.run(isStrictScript, { purpose: 'checking for strict mode', as, timeoutMs })).exit === 0)
     throw refuse(noStrictMode)
   if (detectIp !== first) await hosts.reachFirst(detectIp)
   const rows = await clusterStatus(serviceOn({ hosts }, first, 'exhibitor'))
@@ -158,7 +158,7 @@ async function discoverAgents(
 /** Only the cluster file can say where the password for sudo is, so init has to do without. */
 async function whoAsks(host: Host, say: (text: string) => void): Promise<Asker> {
   try {
-    await host.run('true', { purpose: 'trying sudo', as: 'root', within })
+    await host.run('true', { purpose: 'trying sudo', as: 'root', timeoutMs })
     return 'root'
   } catch (error) {
     if (!(error instanceof SudoRefused)) throw error
@@ -169,12 +169,12 @@ async function whoAsks(host: Host, say: (text: string) => void): Promise<Asker> 
 
 /** Without the domain. */
 async function hostName(host: Host): Promise<string> {
-  return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', within })).stdout.trim()
+  return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })).stdout.trim()
 }
 
 async function askMaster(host: Host, as: RunAs): Promise<{ readonly clusterId: string; readonly detectIp: string }> {
   const { roles, clusterId, detectIp, detectIpHangs } = readNode(
-    (await host.run(nodeScript, { purpose: 'identifying the node', as, within })).stdout,
+    (await host.run(nodeScript, { purpose: 'identifying the node', as, timeoutMs })).stdout,
   )
   if (!roles.includes('master'))
     throw refuse(`${host.name} is not a DC/OS master: its role is ${roles.join(' and ') || 'none'}.`)

@@ -28,7 +28,7 @@ interface Running extends ServerSetup {
   readonly process: ServerProcess
 }
 
-const within = 30_000
+const timeoutMs = 30_000
 
 const refuse = (what: string, ...next: readonly string[]): DcosctlError =>
   new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })
@@ -105,7 +105,7 @@ async function serverOn(
   const address = candidates.find(one => addresses.includes(one)) ?? candidates[0]
   if (address === undefined) throw refuse(`${host.name} has no IPv4 address.`)
   const hostname = (
-    await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', within })
+    await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })
   ).stdout.trim()
   return { ...found, host, address, hostname }
 }
@@ -138,7 +138,7 @@ async function addressOn(host: Host, name: string): Promise<string> {
     purpose: "resolving a member's name",
     as: 'login',
     args: [name],
-    within,
+    timeoutMs,
   })
   const [address = ''] = stdout.split(/\s/)
   if (isIPv4(address)) return address

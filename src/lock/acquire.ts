@@ -13,7 +13,7 @@ import type { Claim } from './claim.ts'
 import { refuseIfLockedOnDisks, releaseLostOnDisks, takeDiskClaim } from './disks/claim.ts'
 import { processAlive } from './process-alive.ts'
 import { releaseWithNewSession } from './release.ts'
-import { claimOptions, oldSessionEndsWithin, openLockSession } from './session.ts'
+import { claimOptions, oldSessionTimeoutSeconds, openLockSession } from './session.ts'
 import { adoptClaim, resumeClaim, takeClaim } from './zookeeper/claim.ts'
 import { NoClaim } from './zookeeper/errors.ts'
 import type { ClaimNode, ReadingNode } from './zookeeper/format.ts'
@@ -69,7 +69,7 @@ function livingReaders(world: World, session: Session): Promise<readonly Reading
   const { host } = whoami()
   const isGhost = ({ who }: ReadingNode) => who.host === host && !processAlive(who.pid)
   return pollUntil(
-    oldSessionEndsWithin(world),
+    oldSessionTimeoutSeconds(world),
     () => readingRuns(session),
     found => !found.some(isGhost),
   )
@@ -77,8 +77,8 @@ function livingReaders(world: World, session: Session): Promise<readonly Reading
 
 /** If our previous process died, waits until its session has expired. */
 export async function resumeLock(world: World, session: Session, run: string): Promise<AcquiredLock> {
-  const ghostWithin = oldSessionEndsWithin(world) * 1000
-  return acquired(world, session, await resumeClaim({ ...claimOptions(session, run), ghostWithin }), run)
+  const oldSessionTimeoutMs = oldSessionTimeoutSeconds(world) * 1000
+  return acquired(world, session, await resumeClaim({ ...claimOptions(session, run), oldSessionTimeoutMs }), run)
 }
 
 export const adoptLock = async (world: World, session: Session, run: string): Promise<AcquiredLock> =>

@@ -4,7 +4,7 @@ import { pollUntil } from '../base/poll.ts'
 import { LockLost } from '../engine/errors.ts'
 import type { World } from '../world/world.ts'
 import { lookAtDisks } from './disks/look.ts'
-import { claimOptions, isDown, oldSessionEndsWithin, openLockSession } from './session.ts'
+import { claimOptions, isDown, oldSessionTimeoutSeconds, openLockSession } from './session.ts'
 import { adoptClaim } from './zookeeper/claim.ts'
 import { Claimed, NoClaim, Unconfirmed } from './zookeeper/errors.ts'
 
@@ -13,7 +13,7 @@ const electionTimeoutSeconds = 60
 
 /** Returns whether the run holds no lock there any more. False if ZooKeeper stays down. */
 export const releaseWithNewSession = (world: World, run: string): Promise<boolean> =>
-  pollUntil(Math.max(electionTimeoutSeconds, oldSessionEndsWithin(world)), () => tryToRelease(world, run), Boolean)
+  pollUntil(Math.max(electionTimeoutSeconds, oldSessionTimeoutSeconds(world)), () => tryToRelease(world, run), Boolean)
 
 /** False while ZooKeeper is down, or has not forgotten the session that this run lost. */
 async function tryToRelease(world: World, run: string): Promise<boolean> {

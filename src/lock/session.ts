@@ -61,7 +61,7 @@ export const claimOptions = (session: Session, run: string) => ({
 })
 
 /** Seconds to wait for the session of a process that died. */
-export const oldSessionEndsWithin = ({ file }: World): number => seconds(file.zookeeper.sessionTimeout) * 1.5
+export const oldSessionTimeoutSeconds = ({ file }: World): number => seconds(file.zookeeper.sessionTimeout) * 1.5
 
 /** Without data there is no /cluster-id either; the masters' own ids were checked at login. */
 export const isDown = (error: unknown): boolean =>

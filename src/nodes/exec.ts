@@ -9,7 +9,7 @@ export interface ExecOrder {
   readonly command: readonly string[]
   readonly as: 'login' | 'root'
   /** Seconds after which the node itself ends the command. */
-  readonly within: number
+  readonly timeoutSeconds: number
 }
 
 export type Executed = { readonly node: NodeName } & (
@@ -29,7 +29,7 @@ exec timeout -k 5 "$limit" "$@"`
 const timeoutExits: readonly number[] = [124, 137]
 
 /** Milliseconds for the node to end the command and say so. */
-const grace = 15_000
+const graceMs = 15_000
 
 /** `told` hears of each node as soon as it is done. */
 export async function execOnNodes(
@@ -48,14 +48,19 @@ export async function execOnNodes(
 async function execOn(
   { hosts }: Pick<World, 'hosts'>,
   node: NodeName,
-  { command, as, within }: ExecOrder,
+  { command, as, timeoutSeconds }: ExecOrder,
 ): Promise<Executed> {
   try {
     const host = await hosts.host(node)
     const begun = performance.now()
-    const args = [String(within), ...command]
-    const ran = await host.run(script, { purpose: 'running your command', as, args, within: within * 1000 + grace })
-    const timedOut = timeoutExits.includes(ran.exit) && performance.now() - begun >= within * 1000
+    const args = [String(timeoutSeconds), ...command]
+    const ran = await host.run(script, {
+      purpose: 'running your command',
+      as,
+      args,
+      timeoutMs: timeoutSeconds * 1000 + graceMs,
+    })
+    const timedOut = timeoutExits.includes(ran.exit) && performance.now() - begun >= timeoutSeconds * 1000
     return { node, ...ran, timedOut }
   } catch (error) {
     return { node, error: because(error) }

@@ -40,7 +40,7 @@ code=$({ { entries "$2" --reverse; echo $? >&4; } | head -n "$3" | tac >&3; } 4>
 # 141 is SIGPIPE: head has enough.
 [ "$code" = 141 ] || exit "$code"`
 
-const readWithin = 60_000
+const readTimeoutMs = 60_000
 const mostBytes = 128 * 1024 * 1024
 
 /** A text that is no UTF-8 comes as its bytes (systemd, Journal Export Formats). */
@@ -63,7 +63,7 @@ export const sinceSeconds = (seconds: number): string => `--since=-${Math.ceil(s
 
 /** @throws NodeError */
 export async function readNodeJournal(host: Host, unit: string, from: string): Promise<Read> {
-  const options = { args: [unit, from, String(mostEntries)], within: readWithin, maxBytes: mostBytes }
+  const options = { args: [unit, from, String(mostEntries)], timeoutMs: readTimeoutMs, maxBytes: mostBytes }
   const read = await outputOf(host, 'reading the journal', script, { as: 'root', ...options })
   const [clock = '', ...lines] = read.trimEnd().split('\n', mostEntries + 1)
   const found = lines.filter(line => line.startsWith('{')).map(line => entry.parse(JSON.parse(line)))

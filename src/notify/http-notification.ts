@@ -15,17 +15,17 @@ export interface HttpNotification {
 
 export interface Retries {
   /** Milliseconds for one attempt. */
-  readonly within: number
+  readonly timeoutMs: number
   /** Milliseconds before each further attempt. */
   readonly pauses: readonly number[]
 }
 
-export const usualRetries: Retries = { within: 10_000, pauses: [1_000, 3_000] }
+export const usualRetries: Retries = { timeoutMs: 10_000, pauses: [1_000, 3_000] }
 
 /** Why it was not delivered; undefined if it was. Never rejects. */
 export async function sendHttp(
   notification: HttpNotification,
-  { within, pauses }: Retries,
+  { timeoutMs, pauses }: Retries,
   outbound: Outbound = usualOutbound,
 ): Promise<string | undefined> {
   const url = URL.parse(notification.url.reveal())
@@ -37,9 +37,9 @@ export async function sendHttp(
       node: '-',
       purpose: `${notification.method} to a notification's address`,
     } as const
-    const status = logged(operation, () => statusOf(url, notification, within, outbound), String)
+    const status = logged(operation, () => statusOf(url, notification, timeoutMs, outbound), String)
     const { trouble, again } = await status.then(verdictOn, error => ({
-      trouble: sayFailure(error, within),
+      trouble: sayFailure(error, timeoutMs),
       again: true,
     }))
     if (trouble === undefined || !again || before === undefined) return trouble
@@ -48,7 +48,12 @@ export async function sendHttp(
   return undefined
 }
 
-function statusOf(url: URL, { method, json }: HttpNotification, within: number, outbound: Outbound): Promise<number> {
+function statusOf(
+  url: URL,
+  { method, json }: HttpNotification,
+  timeoutMs: number,
+  outbound: Outbound,
+): Promise<number> {
   const authorization = basicLogin(url)
   const headers = {
     'user-agent': 'dcosctl',
@@ -56,7 +61,7 @@ function statusOf(url: URL, { method, json }: HttpNotification, within: number, 
     ...(authorization && { authorization }),
     ...(json && { 'content-type': 'application/json' }),
   }
-  const options = { method, headers, agent: agentFor(url.protocol, outbound), signal: AbortSignal.timeout(within) }
+  const options = { method, headers, agent: agentFor(url.protocol, outbound), signal: AbortSignal.timeout(timeoutMs) }
   const request = url.protocol === 'https:' ? httpsRequest : httpRequest
   return new Promise((resolve, reject) => {
     request(url.origin + url.pathname + url.search, options)
@@ -74,9 +79,9 @@ function verdictOn(status: number): { readonly trouble?: string; readonly again:
 }
 
 /** Only error codes: Node's messages contain parts of the URL. */
-function sayFailure(error: unknown, within: number): string {
+function sayFailure(error: unknown, timeoutMs: number): string {
   if (error instanceof NoWayOut) return error.message
   if (!(error instanceof Error)) return 'it could not be reached'
-  if (error.name === 'AbortError') return `no answer within ${within / 1000} s`
+  if (error.name === 'AbortError') return `no answer within ${timeoutMs / 1000} s`
   return `it could not be reached (${'code' in error ? error.code : error.name})`
 }

@@ -18,11 +18,11 @@ import { colouring, icons } from './screen-style.ts'
 import { setTasks } from './screen-tasks.ts'
 
 /** In milliseconds. */
-const frame = 200
+const frameIntervalMs = 200
 
 class SlowSpinner extends Spinner {
   override start(draw?: () => void): void {
-    super.start(draw, frame)
+    super.start(draw, frameIntervalMs)
   }
 }
 

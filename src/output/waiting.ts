@@ -6,9 +6,8 @@ interface Wait {
   readonly where: string
 }
 
-/** Milliseconds. */
-const showsAfter = 500
-const tick = 100
+const showDelayMs = 500
+const tickMs = 100
 
 /** Oldest first. */
 const waits = new Set<Wait>()
@@ -23,7 +22,7 @@ export function waitingFor<T>(what: string, where: string, work: Promise<T>): Pr
   waits.add(wait)
   if (!timer) {
     busySince = performance.now()
-    timer = setInterval(draw, tick).unref()
+    timer = setInterval(draw, tickMs).unref()
   }
   return work.finally(() => {
     waits.delete(wait)
@@ -50,7 +49,7 @@ function draw(): void {
   if (!oldest) {
     clearInterval(timer)
     timer = undefined
-  } else if (hiders === 0 && waited >= showsAfter) {
+  } else if (hiders === 0 && waited >= showDelayMs) {
     const places = [...new Set([...waits].filter(({ what }) => what === oldest.what).map(({ where }) => where))]
     const more = places.length > 3 ? ` and ${places.length - 3} more` : ''
     showForNow([`Waiting for ${oldest.what} ${places.slice(0, 3).join(', ')}${more} (${Math.round(waited / 1000)} s)`])

@@ -19,14 +19,14 @@ export interface Obstacle {
   readonly remedy: string | null
 }
 
-/** Milliseconds. Every node downloads the script. */
-const within = 10 * 60_000
+/** Every node downloads the script. */
+const timeoutMs = 10 * 60_000
 
 type Question = readonly [id: string, title: string, answer: Promise<Omit<Verdict, 'wanted'>>]
 
 /** The gates of the first stage, the lock, steps that still run, and the store. Whether the store takes a write, only a write could tell. */
 export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonly Obstacle[]> {
-  const signal = AbortSignal.timeout(within)
+  const signal = AbortSignal.timeout(timeoutMs)
   const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => checkers[check.ask](check, world, signal)
   const gates = (plan.stages[0]?.parts ?? []).filter(part => part.kind === 'gate')
   const questions: readonly Question[] = [

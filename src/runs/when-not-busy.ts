@@ -12,8 +12,8 @@ import { releasingLeftovers } from './own-leftovers.ts'
 /** What to do while another run is changing the cluster. */
 export type WhenBusy =
   | { readonly is: 'refuse' }
-  /** `within`: seconds to wait for it to pause or end; 0 skips at once. */
-  | { readonly is: 'skip'; readonly within: number }
+  /** Waits for it to pause or end; a timeout of 0 skips at once. */
+  | { readonly is: 'skip'; readonly timeoutSeconds: number }
 
 export interface WaitClock {
   /** Milliseconds, monotonic. */
@@ -23,7 +23,7 @@ export interface WaitClock {
 
 const realTime: WaitClock = { now: () => performance.now(), pause }
 /** Milliseconds between questions, each of which opens a ZooKeeper session. */
-const askEvery = 30_000
+const pollIntervalMs = 30_000
 
 /**
  * Asks before the work, and again if it fails because a node is down: a run may have just begun.
@@ -40,7 +40,7 @@ export async function whenNotBusy<T>(
     if (busy) throw busy
     return work()
   }
-  const end = time.now() + when.within * 1000
+  const end = time.now() + when.timeoutSeconds * 1000
   let busy: Busy | undefined
   for (;;) {
     const trouble = await troubleOf(atWork)
@@ -57,8 +57,8 @@ export async function whenNotBusy<T>(
     }
     if (trouble instanceof Busy) busy = trouble
     const left = end - time.now()
-    if (left <= 0) throw busy ? skipped(busy, when.within) : trouble
-    await time.pause(Math.min(left, askEvery))
+    if (left <= 0) throw busy ? skipped(busy, when.timeoutSeconds) : trouble
+    await time.pause(Math.min(left, pollIntervalMs))
   }
 }
 

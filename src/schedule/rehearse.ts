@@ -6,13 +6,12 @@ import type { Account } from './account.ts'
 import type { Schedule } from './files.ts'
 import { shellLine, wordsOf } from './line.ts'
 
-/** Milliseconds. */
-const within = 300_000
+const timeoutMs = 300_000
 
 /** @throws DcosctlError REFUSED with the output of the command */
 export async function rehearse({ line, environment }: Schedule, account: Account): Promise<void> {
   const shell = `${shellLine(wordsOf(line))} --plan`
-  const { exit, said } = await runAs(account, shell, environment, within)
+  const { exit, said } = await runAs(account, shell, environment, timeoutMs)
   if (exit === 0) return
   const told = said.trimEnd() || 'It printed nothing.'
   throw new DcosctlError('REFUSED', {

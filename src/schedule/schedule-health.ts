@@ -44,7 +44,7 @@ export interface Scheduled {
 }
 
 /** Milliseconds beside the jitter: cron looks once a minute, and the host may be busy. */
-const grace = 5 * 60_000
+const graceMs = 5 * 60_000
 
 /**
  * An upgrade may cause one night to be skipped, so the newest backup may be two nights old.
@@ -82,6 +82,6 @@ export function missedStart({ ended }: LastBackup, scheduled: Scheduled, now: Da
 
 /** The latest two, newest first. */
 function nightsDue({ facts: { cron, jitter }, since }: Scheduled, until: Date): readonly Date[] {
-  const over = new Date(until.getTime() - jitter * 1000 - grace)
+  const over = new Date(until.getTime() - jitter * 1000 - graceMs)
   return previousRuns({ text: cron }, 2, over).filter(night => night > since)
 }

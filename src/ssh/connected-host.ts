@@ -18,8 +18,8 @@ import { runOver } from './run-script.ts'
 
 const usualOutput = 4 * 1024 * 1024
 
-/** In ms. `put` is for scripts and settings, not for data. */
-const putWithin = 60_000
+/** `put` is for scripts and settings, not for data. */
+const putTimeoutMs = 60_000
 
 /**
  * Replaces the file atomically. Compares the size, because to `dd` a dropped connection looks like
@@ -70,7 +70,7 @@ export class ConnectedHost implements Host {
   }
 
   async stream(script: string, options: StreamOptions): Promise<Readable> {
-    const { purpose, as, args = [], signal, idleWithin } = options
+    const { purpose, as, args = [], signal, idleTimeoutMs } = options
     const talk = {
       purpose,
       script,
@@ -79,11 +79,11 @@ export class ConnectedHost implements Host {
       stdin: undefined,
       sudoPassword: this.#sudoPassword,
       strict: true,
-      idleWithin,
+      idleTimeoutMs,
     }
     const startedAt = performance.now()
     const log = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
-    const running = runOver(this.#line, talk, { within: idleWithin, signal })
+    const running = runOver(this.#line, talk, { timeoutMs: idleTimeoutMs, signal })
     running
       .then(({ ended }) => ended)
       .then(formatExit, formatForLog)
@@ -98,18 +98,18 @@ export class ConnectedHost implements Host {
 
   async connect(
     port: number,
-    { within, loopback = false }: { readonly within: number; readonly loopback?: boolean },
+    { timeoutMs, loopback = false }: { readonly timeoutMs: number; readonly loopback?: boolean },
   ): Promise<Duplex> {
     const address = loopback ? '127.0.0.1' : this.address
     if (this.#forwards || !this.#relays) {
       try {
-        return carriedBy(this.#line, await this.#line.forward(address, port, { within }))
+        return carriedBy(this.#line, await this.#line.forward(address, port, { timeoutMs }))
       } catch (error) {
         if (!(error instanceof ForwardingRefused) || !this.#relays) throw error
         this.#forwards = false
       }
     }
-    return this.#relays.connect(this.name, address, port, { within })
+    return this.#relays.connect(this.name, address, port, { timeoutMs })
   }
 
   http(request: HttpRequest): Promise<ServiceAnswer> {
@@ -138,11 +138,11 @@ export class ConnectedHost implements Host {
     { as, mode }: { readonly as: RunAs; readonly mode: number },
   ): Promise<void> {
     const args = [dirname(path), basename(path), mode.toString(8).padStart(4, '0'), String(bytes.length)]
-    await outputOf(this, `writing ${path}`, putScript, { as, args, stdin: bytes, within: putWithin })
+    await outputOf(this, `writing ${path}`, putScript, { as, args, stdin: bytes, timeoutMs: putTimeoutMs })
   }
 
   async #collect(script: string, options: RunOptions): Promise<ScriptResult> {
-    const { purpose, as, args = [], stdin, within, signal, maxBytes = usualOutput } = options
+    const { purpose, as, args = [], stdin, timeoutMs, signal, maxBytes = usualOutput } = options
     const talk = {
       purpose,
       script,
@@ -151,10 +151,12 @@ export class ConnectedHost implements Host {
       stdin,
       sudoPassword: this.#sudoPassword,
       strict: false,
-      idleWithin: undefined,
+      idleTimeoutMs: undefined,
     }
-    const { stdout, ended, cut, onSent } = await runOver(this.#line, talk, { within, signal })
-    const deadline = startDeadline(this.#line, within, trouble => cut(trouble ?? this.#line.late('a script', within)))
+    const { stdout, ended, cut, onSent } = await runOver(this.#line, talk, { timeoutMs, signal })
+    const deadline = startDeadline(this.#line, timeoutMs, trouble =>
+      cut(trouble ?? this.#line.late('a script', timeoutMs)),
+    )
     onSent(deadline.moved)
     const stop = () => cut(this.#line.calledOff('a script'))
     signal?.addEventListener('abort', stop, { once: true })

@@ -22,14 +22,14 @@ import type { Heartbeat } from './heartbeat.ts'
  */
 const sessionsAtOnce = 8
 
-/** In ms. sshd still counts a session for a moment after its channel closed. */
-const untilNextTry = 50
+/** sshd still counts a session for a moment after its channel closed. */
+const sessionRetryDelayMs = 50
 
 /** For a peer that sends, but never answers a ping. 2 MiB for each of five nodes pass in this time at 140 kbit/s. */
 const maxRoundTripMs = 600_000
 
 export interface Limits {
-  readonly within: number
+  readonly timeoutMs: number
   readonly signal?: AbortSignal | undefined
 }
 
@@ -110,14 +110,14 @@ export class SshConnection {
     limits: Limits,
   ): Promise<{ readonly channel: ClientChannel; readonly release: () => void }> {
     const began = performance.now()
-    const left = (): Limits => ({ ...limits, within: Math.max(1, limits.within - (performance.now() - began)) })
+    const left = (): Limits => ({ ...limits, timeoutMs: Math.max(1, limits.timeoutMs - (performance.now() - began)) })
     const release = await this.#session(limits)
     try {
       for (;;) {
         const opened = await this.#open(command, left())
         if (opened !== 'taken') return { channel: opened, release }
         await this.wait<void>('waiting for a session (see MaxSessions in sshd_config)', left(), resolve => {
-          setTimeout(resolve, untilNextTry)
+          setTimeout(resolve, sessionRetryDelayMs)
         })
       }
     } catch (error) {
@@ -194,7 +194,7 @@ export class SshConnection {
    */
   wait<T>(
     what: string,
-    { within, signal }: Limits,
+    { timeoutMs, signal }: Limits,
     start: (resolve: (value: T) => void, reject: (error: unknown) => void, over: () => boolean) => void,
   ): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
@@ -203,7 +203,7 @@ export class SshConnection {
       settled = true
       reject(error)
     }
-    const deadline = startDeadline(this, within, trouble => fail(trouble ?? this.late(what, within)))
+    const deadline = startDeadline(this, timeoutMs, trouble => fail(trouble ?? this.late(what, timeoutMs)))
     const calledOff = () => fail(this.calledOff(what))
     signal?.addEventListener('abort', calledOff, { once: true })
     const forget = this.onDrop(fail)
@@ -226,9 +226,9 @@ export class SshConnection {
     })
   }
 
-  late(what: string, within: number): TimeLimitPassed {
+  late(what: string, timeoutMs: number): TimeLimitPassed {
     return new TimeLimitPassed(this.node, {
-      what: `${what} on ${this.node} took longer than ${within / 1000} s`,
+      what: `${what} on ${this.node} took longer than ${timeoutMs / 1000} s`,
       state: 'The command may still be running there.',
     })
   }

@@ -67,7 +67,7 @@ export async function dial(target: SshTarget, pulse: Keepalive, jump?: SshConnec
   const { host, port } = target
   // Without noDelay, two packets of the handshake in a row would wait 40 ms for a delayed acknowledgement.
   if (!jump) return logIn(target, pulse, connect({ host, port, noDelay: true }), undefined)
-  const tunnel = await jump.forward(host, port, { within: pulse.connectWithin }).catch((error: unknown) => {
+  const tunnel = await jump.forward(host, port, { timeoutMs: pulse.connectTimeoutMs }).catch((error: unknown) => {
     throw noTunnel(target, jump.node, error)
   })
   const line = await logIn(target, pulse, tunnel, jump)
@@ -121,7 +121,10 @@ function logIn(
           cause,
         }),
     )
-  const timer = setTimeout(() => unreachable(`no login within ${pulse.connectWithin / 1000} s`), pulse.connectWithin)
+  const timer = setTimeout(
+    () => unreachable(`no login within ${pulse.connectTimeoutMs / 1000} s`),
+    pulse.connectTimeoutMs,
+  )
 
   client.on('ready', () => {
     if (settled) return client.destroy()

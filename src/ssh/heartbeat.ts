@@ -4,10 +4,9 @@ import type { Client } from 'ssh2'
 
 export interface Keepalive {
   /** Milliseconds for TCP, handshake and login together. */
-  readonly connectWithin: number
-  /** In ms. */
-  readonly keepaliveEvery: number
-  /** The connection drops after (this + 1) × keepaliveEvery of silence. */
+  readonly connectTimeoutMs: number
+  readonly keepaliveIntervalMs: number
+  /** The connection drops after (this + 1) × keepaliveIntervalMs of silence. */
   readonly keepaliveMisses: number
 }
 
@@ -17,7 +16,7 @@ interface PingingClient extends Client {
   readonly _callbacks?: (() => void)[]
 }
 
-/** A round trip that takes this part of `keepaliveEvery` shows that the line stalled, or is backed up. */
+/** A round trip that takes this part of `keepaliveIntervalMs` shows that the line stalled, or is backed up. */
 const lagShare = 0.4
 
 /** Counts silence from the last byte received, as OpenSSH does (clientloop.c, schedule_server_alive_check). */
@@ -42,12 +41,12 @@ export class Heartbeat {
   }
 
   start(onSilence: (why: string) => void): void {
-    const { keepaliveEvery, keepaliveMisses } = this.#keepalive
+    const { keepaliveIntervalMs, keepaliveMisses } = this.#keepalive
     const look = async () => {
-      if (performance.now() - this.#heardAt >= keepaliveEvery && (await this.#staysSilent()))
-        onSilence(`Keepalive timeout: nothing received for ${(keepaliveEvery * (keepaliveMisses + 1)) / 1000} s`)
+      if (performance.now() - this.#heardAt >= keepaliveIntervalMs && (await this.#staysSilent()))
+        onSilence(`Keepalive timeout: nothing received for ${(keepaliveIntervalMs * (keepaliveMisses + 1)) / 1000} s`)
       else if (!this.#isStopped)
-        this.#timer = setTimeout(look, Math.max(1, this.#heardAt + keepaliveEvery - performance.now())).unref()
+        this.#timer = setTimeout(look, Math.max(1, this.#heardAt + keepaliveIntervalMs - performance.now())).unref()
     }
     void look()
   }
@@ -65,7 +64,8 @@ export class Heartbeat {
     const sentAt = performance.now()
     const answer = () => {
       this.#unanswered.delete(answer)
-      if (performance.now() - sentAt > this.#keepalive.keepaliveEvery * lagShare) this.#laggedAt = performance.now()
+      if (performance.now() - sentAt > this.#keepalive.keepaliveIntervalMs * lagShare)
+        this.#laggedAt = performance.now()
       resolve()
     }
     this.#unanswered.add(answer)
@@ -94,7 +94,7 @@ export class Heartbeat {
     await this.#carrier?.roundTrip()
     // One wait for each miss, so that a pause of this process counts only once.
     for (let miss = 0; miss < this.#keepalive.keepaliveMisses && isSilent(); miss++)
-      await Promise.race([answered, new Promise(done => setTimeout(done, this.#keepalive.keepaliveEvery).unref())])
+      await Promise.race([answered, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
     if (isSilent()) await this.#carrier?.roundTrip()
     // Timers run before the socket is read.
     await new Promise(done => setImmediate(done))

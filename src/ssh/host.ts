@@ -33,7 +33,7 @@ export interface RunOptions {
    * Milliseconds, not counting a transfer that moves (`deadline.ts`). Then the call fails with `TimeLimitPassed`, but the
    * script may still be running.
    */
-  readonly within: number
+  readonly timeoutMs: number
   readonly signal?: AbortSignal
   /** Limit for stdout and for stderr, 4 MiB by default. Fails with `TooMuchOutput`. */
   readonly maxBytes?: number
@@ -49,7 +49,7 @@ export interface StreamOptions {
    * Milliseconds without a byte while the reader wants more. Then the stream fails with
    * `TimeLimitPassed`.
    */
-  readonly idleWithin: number
+  readonly idleTimeoutMs: number
 }
 
 export interface HttpRequest {
@@ -62,7 +62,7 @@ export interface HttpRequest {
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string
   /** Milliseconds to connect, and again for the answer, not counting a transfer that moves. */
-  readonly within: number
+  readonly timeoutMs: number
   /** Limit for the body, 32 MiB by default. */
   readonly maxBytes?: number
 }
@@ -91,7 +91,7 @@ export interface Host {
   connect(
     port: number,
     options: {
-      readonly within: number
+      readonly timeoutMs: number
       /** To 127.0.0.1 of the node instead. */
       readonly loopback?: boolean
     },

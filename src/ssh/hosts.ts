@@ -18,7 +18,7 @@ export interface HostsOptions {
   readonly ssh: SshSettings
   readonly pulse: Keepalive
   /** Milliseconds without an open channel until a connection is closed, a minute by default. */
-  readonly idleAfter?: number
+  readonly closeIdleAfterMs?: number
   /** For sudo. Read after `afterLogin`, so that no wrong machine gets it. */
   readonly sudoPassword?: () => Promise<Secret>
   /**
@@ -29,15 +29,15 @@ export interface HostsOptions {
 }
 
 /** Notices a frozen host after 15 s: three times this interval. */
-export const defaultKeepalive: Keepalive = { connectWithin: 20_000, keepaliveEvery: 5_000, keepaliveMisses: 2 }
+export const defaultKeepalive: Keepalive = { connectTimeoutMs: 20_000, keepaliveIntervalMs: 5_000, keepaliveMisses: 2 }
 
 /** Connects to a node when it is first used. */
 export function openHosts(options: HostsOptions): Hosts {
   return new SharedHosts(options)
 }
 
-/** In ms. OpenSSH 9.8 counts 5 s for each refused login, and blocks the address from 15 s on (PerSourcePenalties). */
-const refusalKept = 10_000
+/** OpenSSH 9.8 counts 5 s for each refused login, and blocks the address from 15 s on (PerSourcePenalties). */
+const rememberRefusalMs = 10_000
 
 interface Reached {
   readonly line: SshConnection
@@ -135,14 +135,14 @@ class SharedHosts implements Hosts {
       line.close()
       return line
     }
-    const idleAfter = this.#options.idleAfter ?? 60_000
+    const closeIdleAfterMs = this.#options.closeIdleAfterMs ?? 60_000
     const sweep = () => {
       for (const one of this.#up) {
-        if (!one.dropped && one.idleFor >= idleAfter) one.close()
+        if (!one.dropped && one.idleFor >= closeIdleAfterMs) one.close()
         if (one.dropped) this.#up.delete(one)
       }
     }
-    this.#sweeping ??= setInterval(sweep, idleAfter / 2).unref()
+    this.#sweeping ??= setInterval(sweep, closeIdleAfterMs / 2).unref()
     return line
   }
 
@@ -167,7 +167,7 @@ class SharedHosts implements Hosts {
       return await made
     } catch (error) {
       const forget = () => kept.get(key) === made && kept.delete(key)
-      if (error instanceof LoginRefused) setTimeout(forget, refusalKept).unref()
+      if (error instanceof LoginRefused) setTimeout(forget, rememberRefusalMs).unref()
       else forget()
       throw error
     }

@@ -30,8 +30,8 @@ export function exchange(
   const maxBytes = asked.maxBytes ?? defaultMaxBytes
   const what = describe(where, asked)
   const late = () =>
-    new TimeLimitPassed(where.node, { what: `${what} was not answered within ${asked.within / 1000} s` })
-  const deadline = startDeadline(line, asked.within, trouble => reject(trouble ?? late()))
+    new TimeLimitPassed(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
+  const deadline = startDeadline(line, asked.timeoutMs, trouble => reject(trouble ?? late()))
   // An answer without a length would seem to end here.
   const forget = line.onDrop(reject)
   const broken = (error: Error) => {

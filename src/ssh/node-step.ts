@@ -25,11 +25,11 @@ import {
 } from './step-scripts.ts'
 import { type RunningStep, readRunningStep, readStepAnswer, type StepAnswer, type StepState } from './step-state.ts'
 
-/** In ms. A start may wait 20 s for another one. */
-const askWithin = 60_000
+/** A start may wait 20 s for another one. */
+const requestTimeoutMs = 60_000
 
 /** How long the node waits for news before it answers, in fifths of a second. */
-const patience = 50
+const maxPolls = 50
 
 /** Lines of output kept for the result. */
 const tailLines = 20
@@ -57,9 +57,9 @@ export interface FollowStepOptions {
   silent?(totalSeconds: number, followedSeconds: number): void
   readonly signal?: AbortSignal
   /** Milliseconds without contact until it gives up. A step that reboots needs minutes. */
-  readonly giveUpAfter: number
+  readonly giveUpAfterMs: number
   /** Milliseconds until the first retry, 1000 by default. Doubles up to 16 times. */
-  readonly retryAfter?: number
+  readonly retryDelayMs?: number
 }
 
 export type EndedStep = Exclude<StepState, { state: 'running' }> & { readonly tail: readonly string[] }
@@ -85,7 +85,7 @@ export async function removeStep(host: Host, name: StepName): Promise<void> {
   await outputOf(host, `removing ${name.part}`, removeScript, {
     as: 'root',
     args: [base, runFolder, unit],
-    within: askWithin,
+    timeoutMs: requestTimeoutMs,
   })
 }
 
@@ -141,19 +141,19 @@ export async function followStep(
   following: FollowStepOptions,
 ): Promise<EndedStep> {
   const { folder, unit } = stepPaths(name)
-  const { signal, giveUpAfter, retryAfter = 1_000 } = following
+  const { signal, giveUpAfterMs, retryDelayMs = 1_000 } = following
   const lines = lineSayer(following.say)
   let offset = 0
   let touched = performance.now()
   let heardAt = touched
-  let pause = retryAfter
+  let pause = retryDelayMs
   for (;;) {
     try {
       const host = await reach()
-      const args = [folder, unit, String(offset), String(patience)]
+      const args = [folder, unit, String(offset), String(maxPolls)]
       const { step, rest } = await ask(host, followScript, args, `following ${name.part}`, undefined, signal)
       touched = performance.now()
-      pause = retryAfter
+      pause = retryDelayMs
       const chunk = Buffer.from(rest, 'base64')
       offset += chunk.length
       lines.take(chunk)
@@ -167,10 +167,10 @@ export async function followStep(
       return { ...step, tail: lines.end() }
     } catch (error) {
       signal?.throwIfAborted()
-      if (!passes(error) || performance.now() - touched > giveUpAfter) throw error
+      if (!passes(error) || performance.now() - touched > giveUpAfterMs) throw error
       following.unreachable?.(because(error))
       await wait(pause, undefined, signal ? { signal } : {})
-      pause = Math.min(pause * 2, retryAfter * 16)
+      pause = Math.min(pause * 2, retryDelayMs * 16)
     }
   }
 }
@@ -200,7 +200,7 @@ async function answered<T>(
   stdin?: Uint8Array,
   signal?: AbortSignal,
 ): Promise<T> {
-  const limits = { within: askWithin, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
+  const limits = { timeoutMs: requestTimeoutMs, ...(signal ? { signal } : {}), ...(stdin ? { stdin } : {}) }
   const printed = await outputOf(host, what, script, { as: 'root', args, ...limits })
   try {
     return read(printed)

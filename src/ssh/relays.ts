@@ -30,9 +30,9 @@ export class Relays {
   }
 
   /** @throws PortClosed, ForwardingRefused, Unreachable, and what dialling throws */
-  async connect(node: string, address: string, port: number, { within }: Limits): Promise<Duplex> {
+  async connect(node: string, address: string, port: number, { timeoutMs }: Limits): Promise<Duplex> {
     const began = performance.now()
-    const left = () => ({ within: Math.max(1, within - (performance.now() - began)) })
+    const left = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - began)) })
     const token = randomBytes(16).toString('hex')
     const command = `exec env LC_ALL=C bash --norc -c ${quote(relayScript)} dcosctl ${token} ${quote(address)} ${port}`
     const { line, channel } = await this.#inTurn(() => this.#session(command, left())).catch((error: unknown) => {

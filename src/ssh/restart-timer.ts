@@ -5,7 +5,7 @@ import { rootFolderFunctions } from './other-user.ts'
 import { outputOf } from './output-of.ts'
 import { type StepName, stepPaths } from './step-name.ts'
 
-const askWithin = 60_000
+const requestTimeoutMs = 60_000
 
 /**
  * $1 folder, $2 unit, $3 seconds, $4 bytes, $5 base; the script on stdin. Arming again restarts the
@@ -62,14 +62,18 @@ export async function armRestartTimer(
   const script = Buffer.from(`${order.script}\n`)
   const args = [folder, unit, String(order.seconds), String(script.length), base]
   const doing = `setting the restart timer of ${order.part}`
-  await outputOf(host, doing, armScript, { as: 'root', args, stdin: script, within: askWithin })
+  await outputOf(host, doing, armScript, { as: 'root', args, stdin: script, timeoutMs: requestTimeoutMs })
 }
 
 /** `fired`: it ran before. `absent`: there was none, for example after a reboot. */
 export async function disarmRestartTimer(host: Host, name: StepName): Promise<'disarmed' | 'fired' | 'absent'> {
   const { folder, unit } = timerPlaces(name)
   const doing = `cancelling the restart timer of ${name.part}`
-  const printed = await outputOf(host, doing, disarmScript, { as: 'root', args: [folder, unit], within: askWithin })
+  const printed = await outputOf(host, doing, disarmScript, {
+    as: 'root',
+    args: [folder, unit],
+    timeoutMs: requestTimeoutMs,
+  })
   const said = printed.trim()
   if (said === 'disarmed' || said === 'fired' || said === 'absent') return said
   throw new StrangeAnswer(host.name, {

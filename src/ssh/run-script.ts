@@ -15,8 +15,8 @@ import { sudoRefusal } from './sudo.ts'
 
 /** The last bytes of stderr that are kept for errors. */
 const stderrKept = 65_536
-/** In ms. After the exit, a child left behind may keep the channel open; it is closed then. */
-const afterExit = 500
+/** After the exit, a child left behind may keep the channel open; it is closed then. */
+const closeDelayMs = 500
 
 export interface ScriptRequest {
   readonly purpose: string
@@ -28,7 +28,7 @@ export interface ScriptRequest {
   /** Whether an exit other than 0 destroys stdout with ScriptFailed. */
   readonly strict: boolean
   /** Milliseconds without a byte while the reader wants more. */
-  readonly idleWithin: number | undefined
+  readonly idleTimeoutMs: number | undefined
 }
 
 export interface RunningScript {
@@ -75,10 +75,10 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
   stdout.on('error', () => {}) // later readers still get the error
 
   const watchIdle = () => {
-    if (talk.idleWithin === undefined || over) return
-    const late = (trouble?: NodeError) => finish(trouble ?? line.late('the next output', talk.idleWithin ?? 0))
+    if (talk.idleTimeoutMs === undefined || over) return
+    const late = (trouble?: NodeError) => finish(trouble ?? line.late('the next output', talk.idleTimeoutMs ?? 0))
     if (idle) idle.moved(progressBytes)
-    else idle = startDeadline(line, talk.idleWithin, late)
+    else idle = startDeadline(line, talk.idleTimeoutMs, late)
   }
   const restIdle = () => {
     idle?.clear()
@@ -124,7 +124,7 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
       channel.pause()
       restIdle()
     }
-    if (out.exit !== undefined && !over) setTimeout(() => finish(), afterExit).unref()
+    if (out.exit !== undefined && !over) setTimeout(() => finish(), closeDelayMs).unref()
   })
   channel.stderr.on('data', (chunk: Buffer) => {
     if (!err.begun) noise = Buffer.concat([noise, chunk]).subarray(-stderrKept)
@@ -162,7 +162,7 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
   try {
     await line.wait<void>('the login shell', limits, (resolve, reject) => ready.promise.then(resolve, reject))
   } catch (error) {
-    if (!over) finish(line.late('the login shell', limits.within))
+    if (!over) finish(line.late('the login shell', limits.timeoutMs))
     throw error
   }
   return conversation

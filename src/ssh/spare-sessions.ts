@@ -19,7 +19,9 @@ export function openSpareSessions(connection: SshConnection, count: number): voi
   const waiting = spares.get(connection) ?? new Set()
   spares.set(connection, waiting)
   const open = async (token: string) => {
-    const opened = await connection.execIfFree(commandLine(token, sudoOfSpares(connection)), { within: openTimeoutMs })
+    const opened = await connection.execIfFree(commandLine(token, sudoOfSpares(connection)), {
+      timeoutMs: openTimeoutMs,
+    })
     if (!opened) return
     const session = { ...opened, token }
     const drop = () => waiting.delete(session) && session.release()

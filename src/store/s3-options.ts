@@ -73,9 +73,9 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
     requestHandler: {
       httpAgent: agentFor('http:', outbound),
       httpsAgent: agentFor('https:', outbound),
-      connectionTimeout: patience.connectWithin,
-      socketTimeout: patience.idleWithin,
-      requestTimeout: patience.answerWithin,
+      connectionTimeout: patience.connectTimeoutMs,
+      socketTimeout: patience.idleTimeoutMs,
+      requestTimeout: patience.answerTimeoutMs,
       throwOnRequestTimeout: true,
     },
   })

@@ -9,13 +9,13 @@ type Token = Awaited<ReturnType<RetryStrategy['acquireInitialRetryToken']>>
 
 /** In milliseconds, except `attempts`. */
 export interface S3Patience {
-  readonly connectWithin: number
+  readonly connectTimeoutMs: number
   /** The longest silence in either direction. */
-  readonly idleWithin: number
-  /** Over all requests and retries. One more attempt may begin within it, and take twice `idleWithin`. */
+  readonly idleTimeoutMs: number
+  /** Over all requests and retries. One more attempt may begin within it, and take twice `idleTimeoutMs`. */
   readonly maxSilenceMs: number
   /** From the first byte of a request to the first of its response. Uploads have no such limit. */
-  readonly answerWithin: number
+  readonly answerTimeoutMs: number
   /** Including the first one. */
   readonly attempts: number
   readonly firstPause: number
@@ -23,20 +23,20 @@ export interface S3Patience {
   readonly firstPauseWhenBusy: number
   readonly longestPause: number
   /** The longest Retry-After that we follow. */
-  readonly longestRetryAfter: number
+  readonly maxRetryAfterMs: number
 }
 
 /** Enough for a server that restarts: retries span up to 9 s, or up to 31 s if it is busy. */
 export const usualPatience: S3Patience = {
-  connectWithin: 10_000,
-  idleWithin: 60_000,
+  connectTimeoutMs: 10_000,
+  idleTimeoutMs: 60_000,
   maxSilenceMs: 140_000,
-  answerWithin: 15 * 60_000,
+  answerTimeoutMs: 15 * 60_000,
   attempts: 6,
   firstPause: 300,
   firstPauseWhenBusy: 1000,
   longestPause: 20_000,
-  longestRetryAfter: 60_000,
+  maxRetryAfterMs: 60_000,
 }
 
 /**
@@ -44,7 +44,7 @@ export const usualPatience: S3Patience = {
  * Callers of requests that are not idempotent check afterwards what happened.
  */
 export function retrying(patience: S3Patience): RetryStrategy {
-  const { attempts, firstPause, firstPauseWhenBusy, longestPause, longestRetryAfter } = patience
+  const { attempts, firstPause, firstPauseWhenBusy, longestPause, maxRetryAfterMs } = patience
   return {
     acquireInitialRetryToken: async () => token(0),
     async refreshRetryTokenForRetry(last, { errorType, retryAfterHint }) {
@@ -52,7 +52,7 @@ export function retrying(patience: S3Patience): RetryStrategy {
       const isBusy = errorType === 'THROTTLING'
       if (count >= attempts || !(isBusy || errorType === 'TRANSIENT')) throw new Failed('not again')
       const most = Math.min((isBusy ? firstPauseWhenBusy : firstPause) * 2 ** (count - 1), longestPause)
-      const asked = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), longestRetryAfter)
+      const asked = Math.min((retryAfterHint?.getTime() ?? 0) - Date.now(), maxRetryAfterMs)
       await sleep(Math.max(most * (0.5 + Math.random() / 2), asked))
       return token(count)
     },

@@ -4,7 +4,7 @@ import { Failed, hasCode } from '../base/errors.ts'
 import { trackCall } from '../base/pending-calls.ts'
 import type { S3Patience } from './s3-retry.ts'
 
-type Limits = Pick<S3Patience, 'idleWithin' | 'maxSilenceMs'>
+type Limits = Pick<S3Patience, 'idleTimeoutMs' | 'maxSilenceMs'>
 
 /** The SDK does not retry it. */
 export class StoreSilentError extends Failed {
@@ -39,7 +39,7 @@ export async function sendUnlessSilent<T>(
   limits: Limits,
   send: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const { idleWithin, maxSilenceMs } = limits
+  const { idleTimeoutMs, maxSilenceMs } = limits
   const silence: Silence = silences.get(server) ?? { first: undefined, givenUpAt: undefined, pending: new Set() }
   silences.set(server, silence)
   const isGivenUp = () => silence.givenUpAt !== undefined && performance.now() - silence.givenUpAt < maxSilenceMs
@@ -63,7 +63,7 @@ export async function sendUnlessSilent<T>(
     if (!cut.signal.aborted && !isTimeout(error)) throw error
     silence.pending.delete(request)
     const now = performance.now()
-    silence.first ??= { timedOutAt: now, silentSince: Math.max(request.startedAt, now - longestStallMs(idleWithin)) }
+    silence.first ??= { timedOutAt: now, silentSince: Math.max(request.startedAt, now - longestStallMs(idleTimeoutMs)) }
     if (!isGivenUp()) {
       if (!provesSilence(silence, request.startedAt, limits)) throw error
       silence.givenUpAt = now
@@ -76,9 +76,13 @@ export async function sendUnlessSilent<T>(
   }
 }
 
-function provesSilence({ first, pending }: Silence, startedAt: number, { idleWithin, maxSilenceMs }: Limits): boolean {
+function provesSilence(
+  { first, pending }: Silence,
+  startedAt: number,
+  { idleTimeoutMs, maxSilenceMs }: Limits,
+): boolean {
   const now = performance.now()
   const isRetry = first !== undefined && startedAt >= first.timedOutAt
-  const isAnotherMoving = [...pending].some(other => now - other.startedAt > longestStallMs(idleWithin))
+  const isAnotherMoving = [...pending].some(other => now - other.startedAt > longestStallMs(idleTimeoutMs))
   return isRetry && now - first.silentSince >= maxSilenceMs && !isAnotherMoving
 }

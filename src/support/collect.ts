@@ -120,7 +120,7 @@ const ofMaster =
         purpose: 'collecting for support',
         as: 'root',
         args,
-        within: 60_000,
+        timeoutMs: 60_000,
       })
       if (ended.exit !== 0 && stdout === '') throw new Failed(failureOf(ended))
       return stdout

@@ -50,7 +50,11 @@ async function idOnDisk(world: World, { node, address }: AgentHost) {
   try {
     world.addAgents([{ name: node, address }])
     const host = await world.hosts.host(node)
-    const { stdout } = await host.run(agentIdScript, { purpose: "reading the agent's id", as: 'root', within: 15_000 })
+    const { stdout } = await host.run(agentIdScript, {
+      purpose: "reading the agent's id",
+      as: 'root',
+      timeoutMs: 15_000,
+    })
     return { node, id: stdout.trim() }
   } catch (error) {
     return { node, why: because(error) }

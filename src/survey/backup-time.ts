@@ -71,7 +71,7 @@ async function readMastersOffsetMs({ file, hosts, atLogin, setupAtLogin }: World
   const answers = await Promise.allSettled(
     reached.map(async ({ name }) => {
       const host = await hosts.host(name)
-      const { stdout } = await host.run('date +%s', { purpose: 'reading its clock', as: 'login', within: 5000 })
+      const { stdout } = await host.run('date +%s', { purpose: 'reading its clock', as: 'login', timeoutMs: 5000 })
       return Number(/^\d{1,11}$/m.exec(stdout)?.[0]) * 1000 - Date.now()
     }),
   )

@@ -9,7 +9,7 @@ import { NodeError, PortClosed } from '../ssh/errors.ts'
 import type { World } from '../world/world.ts'
 
 const port = 443
-const within = 10_000
+const timeoutMs = 10_000
 
 /**
  * Of Admin Router, through the SSH connection. Nothing is sent over it, so nobody has to be trusted for it.
@@ -17,11 +17,11 @@ const within = 10_000
  */
 export async function adminRouterCertificate({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<Date | string> {
   const host = await hosts.host(node)
-  const socket = await ifThere(host.connect(port, { within }), error => error instanceof PortClosed)
+  const socket = await ifThere(host.connect(port, { timeoutMs }), error => error instanceof PortClosed)
   if (!socket) return `nothing listens on port ${port}`
   const secured = connect({ socket, rejectUnauthorized: false })
   try {
-    await blamingCarrier(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(within) }))
+    await blamingCarrier(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(timeoutMs) }))
     const { valid_to: until } = secured.getPeerCertificate()
     return new Date(until)
   } catch (error) {

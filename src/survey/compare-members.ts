@@ -112,7 +112,7 @@ async function findDigestDoubt(world: Hosts, name: NodeName): Promise<readonly N
   const inFiles = async () => {
     const server = zookeeperOn(world, name)
     const script = inDataFolders(server, fileEdgesScript)
-    const options = { as: server, args: [server.root], within: 15_000 }
+    const options = { as: server, args: [server.root], timeoutMs: 15_000 }
     return findDoubtInEdges(await outputOf(await world.hosts.host(name), 'reading its tree digest', script, options))
   }
   const found = await Promise.allSettled([inCounters(), inFiles()])

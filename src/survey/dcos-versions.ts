@@ -5,8 +5,8 @@ import { nodeScript, readNode } from '../dcos/node.ts'
 import { isEnsemble } from '../world/kind.ts'
 import { masterNames, type World } from '../world/world.ts'
 
-/** Milliseconds. A list of backups must not wait long for a cluster that is down. */
-const within = 5_000
+/** A list of backups must not wait long for a cluster that is down. */
+const timeoutMs = 5_000
 
 /** Of the masters that answer in time. Asks without sudo, which might want a password. */
 export async function versionsNow(world: Pick<World, 'file' | 'hosts'>): Promise<readonly string[]> {
@@ -15,10 +15,10 @@ export async function versionsNow(world: Pick<World, 'file' | 'hosts'>): Promise
   const asked = masterNames(world).map(async name => {
     const host = await world.hosts.host(name)
     const { version } = readNode(
-      (await host.run(nodeScript, { purpose: 'reading its version', as: 'login', within })).stdout,
+      (await host.run(nodeScript, { purpose: 'reading its version', as: 'login', timeoutMs })).stdout,
     )
     if (version !== undefined) found.add(version)
   })
-  await Promise.race([Promise.allSettled(asked), pause(within, undefined, { ref: false })])
+  await Promise.race([Promise.allSettled(asked), pause(timeoutMs, undefined, { ref: false })])
   return [...found].toSorted()
 }

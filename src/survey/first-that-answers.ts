@@ -4,7 +4,7 @@ import { because } from '../base/errors.ts'
 import type { NodeName } from '../plan/types.ts'
 
 /** Milliseconds before the next node is asked too. One that is down is silent for much longer. */
-const patience = 1000
+const headStartMs = 1000
 
 /** @throws AggregateError with every node's error if none answers */
 export async function firstThatAnswers<T>(nodes: readonly NodeName[], ask: (node: NodeName) => Promise<T>): Promise<T> {
@@ -15,7 +15,7 @@ export async function firstThatAnswers<T>(nodes: readonly NodeName[], ask: (node
       answer => ({ answer }),
       () => undefined,
     )
-    const first = await Promise.race([any, pause(patience, undefined, { ref: false })])
+    const first = await Promise.race([any, pause(headStartMs, undefined, { ref: false })])
     if (first) return first.answer
   }
   try {

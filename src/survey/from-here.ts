@@ -5,7 +5,7 @@ import { logged } from '../output/debug-log.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { World } from '../world/world.ts'
 
-const within = 3_000
+const timeoutMs = 3_000
 
 /** Asks with a GET that changes nothing. False too where a firewall drops the question. */
 export async function answersAnybody(
@@ -17,7 +17,7 @@ export async function answersAnybody(
   const address = nodes.get(master)?.address
   if (address === undefined) return false
   const { promise, resolve } = Promise.withResolvers<boolean>()
-  const asked = request({ host: address, port, path, timeout: within, signal: AbortSignal.timeout(within) })
+  const asked = request({ host: address, port, path, timeout: timeoutMs, signal: AbortSignal.timeout(timeoutMs) })
   asked.on('response', ({ statusCode }) => resolve(statusCode === 200))
   asked.on('timeout', () => resolve(false))
   asked.on('error', () => resolve(false))

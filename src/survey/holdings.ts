@@ -12,7 +12,7 @@ import { failureOf } from '../ssh/errors.ts'
 import { bootstrapName, serviceOn, type World } from '../world/world.ts'
 import { leadingMetronome } from './metronome.ts'
 
-const scriptWithin = 60_000
+const scriptTimeoutMs = 60_000
 
 /** What can't be asked now counts as existing: its backup fails later and says why. */
 export async function surveyHoldings(
@@ -59,7 +59,7 @@ async function said(world: World, node: NodeName, script: string, args: readonly
     purpose: 'listing what it holds',
     as: 'root',
     args,
-    within: scriptWithin,
+    timeoutMs: scriptTimeoutMs,
   })
   if (ended.exit === 0) return stdout
   throw refused(`Can't find out what ${node} has: ${failureOf(ended)}.`)

@@ -6,8 +6,8 @@ import { healthOf } from './master-health.ts'
 /** Mesos fills an empty log only from a majority (apache/mesos src/log/recover.cpp). */
 export const canFillEmptyLogs = (complete: number, masters: number): boolean => complete > masters / 2
 
-/** Seconds. Seen on Mesos 1.12: 0.2 s after a start with an intact log, 0.8 s with an empty one. */
-const recoversWithin = 10
+/** Seen on Mesos 1.12: 0.2 s after a start with an intact log, 0.8 s with an empty one. */
+const recoveryTimeoutSeconds = 10
 
 /** None if a majority is complete. An unreachable master may still have its log. */
 export async function mastersWithLostLogs(world: World): Promise<readonly NodeName[]> {
@@ -15,7 +15,7 @@ export async function mastersWithLostLogs(world: World): Promise<readonly NodeNa
   const empty = await Promise.all(
     masters.map(async name => {
       const health = await healthOf(world, name).catch(() => undefined)
-      return health && !health.recovered && health.uptimeSeconds >= recoversWithin ? [name] : []
+      return health && !health.recovered && health.uptimeSeconds >= recoveryTimeoutSeconds ? [name] : []
     }),
   )
   const lost = empty.flat()

@@ -25,7 +25,7 @@ export function mesosDataOn(world: Pick<World, 'hosts'>, node: NodeName): Promis
 
 async function ask(world: Pick<World, 'hosts'>, node: NodeName): Promise<ServiceData> {
   const root = (
-    await askAsRoot(world, node, masterFolderScript, { purpose: "finding Mesos' data", within: 15_000 })
+    await askAsRoot(world, node, masterFolderScript, { purpose: "finding Mesos' data", timeoutMs: 15_000 })
   ).trim()
   if (/^(\/[\w.+@-]+)+$/.test(root) && !root.split('/').includes('..')) return { ...mesosMasterData, root }
   throw new Failed(`the work directory of Mesos on ${node} has a name that dcosctl can't use: ${root}`)

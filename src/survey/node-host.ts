@@ -7,8 +7,8 @@ import { probeSteps } from '../ssh/node-step.ts'
 import type { World } from '../world/world.ts'
 import { askAsRoot } from './node.ts'
 
-/** Milliseconds. Its journals alone may take 40 s. */
-const scriptWithin = 57_000
+/** Its journals alone may take 40 s. */
+const scriptTimeoutMs = 57_000
 
 /** @throws as `askAsRoot` */
 export async function nodeHost(world: Pick<World, 'hosts' | 'file'>, name: NodeName): Promise<NodeHost> {
@@ -20,14 +20,16 @@ export async function nodeHost(world: Pick<World, 'hosts' | 'file'>, name: NodeN
     await askAsRoot(world, name, nodeHostScript, {
       purpose: 'inspecting the host',
       args: others,
-      within: scriptWithin,
+      timeoutMs: scriptTimeoutMs,
     }),
   )
 }
 
 /** Only clock, disks, packages and IAM database, at once. @throws as `askAsRoot` */
 export const hostBasics = async (world: Pick<World, 'hosts'>, name: NodeName): Promise<NodeHost> =>
-  readNodeHost(await askAsRoot(world, name, hostBasicsScript, { purpose: 'inspecting the host', within: scriptWithin }))
+  readNodeHost(
+    await askAsRoot(world, name, hostBasicsScript, { purpose: 'inspecting the host', timeoutMs: scriptTimeoutMs }),
+  )
 
 /** Returns why no step of a run would work on this node, if none would. @throws errors of the connection */
 export async function findStepProblem({ hosts }: Pick<World, 'hosts'>, name: NodeName): Promise<string | undefined> {

@@ -8,9 +8,8 @@ import type { RunOptions } from '../ssh/host.ts'
 import type { World } from '../world/world.ts'
 import { usesAnswersAgain } from './shared-answer.ts'
 
-/** Milliseconds. */
-const scriptWithin = 30_000
-const loginGoodFor = 5000
+const scriptTimeoutMs = 30_000
+const maxLoginAnswerAgeMs = 5000
 
 /** An answer of this age is as good for a plan as a new one. */
 export const justLoggedInMs = 1000
@@ -35,12 +34,12 @@ export async function askAsRoot(
 export async function askNode(
   world: Pick<World, 'hosts' | 'atLogin'>,
   name: NodeName,
-  maxAgeMs = usesAnswersAgain(world) ? loginGoodFor : 0,
+  maxAgeMs = usesAnswersAgain(world) ? maxLoginAnswerAgeMs : 0,
 ): Promise<NodeStatus> {
   const host = await world.hosts.host(name)
   const known = world.atLogin?.get(name)
   if (known && performance.now() - known.at < maxAgeMs) return known.status
-  const ran = await host.run(nodeScript, { purpose: 'reading its state', as: 'root', within: scriptWithin })
+  const ran = await host.run(nodeScript, { purpose: 'reading its state', as: 'root', timeoutMs: scriptTimeoutMs })
   if (ran.exit !== 0) throw refused(`Can't find out the state of ${name}: ${failureOf(ran)}.`)
   const status = readNode(ran.stdout)
   if (status.hasOpenStep) openSteps.set(world.hosts, new Set(openSteps.get(world.hosts)).add(name))

@@ -23,7 +23,7 @@ export interface RefusedAgent {
 
 /** Logging in to a host that is off takes long, and gates ask every few seconds. */
 const mostAsked = 10
-const askWithin = 10_000
+const requestTimeoutMs = 10_000
 
 /** @param missing agents that are not active. A host that can't be asked is left out */
 export async function refusedAgents(world: World, missing: readonly NodeName[]): Promise<readonly RefusedAgent[]> {
@@ -38,10 +38,10 @@ export async function refusedAgents(world: World, missing: readonly NodeName[]):
   const found = await mapParallel(asked, nodesAtOnce, async node => {
     const answer = askAsRoot(world, node, agentRefusalScript, {
       purpose: 'asking why the agent is refused',
-      within: askWithin,
+      timeoutMs: requestTimeoutMs,
     }).then(readAgentOnDisk)
     const late = () => new Failed(`${node} did not answer`)
-    return { node, disk: await withTimeLimit(askWithin, answer, late).catch(() => undefined) }
+    return { node, disk: await withTimeLimit(requestTimeoutMs, answer, late).catch(() => undefined) }
   })
   return found.flatMap(({ node, disk }): readonly RefusedAgent[] => {
     const marked = gone.find(({ id }) => id === disk?.id)

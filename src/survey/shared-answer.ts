@@ -28,11 +28,11 @@ export const usesAnswersAgain = ({ hosts }: Pick<World, 'hosts'>): boolean => on
 
 /**
  * A request that is still running is shared, too, so that slow ones don't pile up on the master.
- * @param goodFor milliseconds
+ * @param maxAgeMs milliseconds
  */
 export function sharedAnswer<T>(
   ask: (service: Service) => Promise<T>,
-  goodFor: number,
+  maxAgeMs: number,
   which: 'mesos' | 'marathon' = 'mesos',
 ) {
   const answers = new WeakMap<World['hosts'], Map<NodeName, Shared<T>>>()
@@ -42,7 +42,7 @@ export function sharedAnswer<T>(
     const last = known.get(node)
     const now = performance.now()
     const isValid = last && last.askedAt > (forgottenAt.get(world.hosts) ?? Number.NEGATIVE_INFINITY)
-    if (isValid && ageOf(last, now, usesAnswersAgain(world)) < goodFor) return last.answer
+    if (isValid && ageOf(last, now, usesAnswersAgain(world)) < maxAgeMs) return last.answer
     const answer = ask(serviceOn(world, node, which))
     const shared: Shared<T> = { askedAt: now, answer }
     known.set(node, shared)

@@ -11,9 +11,13 @@ import { survey } from './survey.ts'
 export type OnWaiting = (what: string, secondsLeft: number) => void
 
 /** Every master has to be healthy before one is stopped. */
-export async function surveyWhenHealthy(world: World, within: number, waiting: OnWaiting): Promise<FactsOfMasters> {
+export async function surveyWhenHealthy(
+  world: World,
+  timeoutSeconds: number,
+  waiting: OnWaiting,
+): Promise<FactsOfMasters> {
   const seen = await pollUntil(
-    within,
+    timeoutSeconds,
     () => catchOutage(survey(world)),
     answer => 'got' in answer,
     (_, left) => waiting('all masters to be healthy', left),

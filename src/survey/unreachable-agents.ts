@@ -78,17 +78,17 @@ async function ask(world: World, lost: readonly LostAgent[], identity: string | 
   const others = lost.filter(({ id }) => !known.has(id))
   if (others.length === 0) return { known }
   try {
-    const more = await withTimeLimit(storeWithin, hostsInBackups(world, others, identity), late)
+    const more = await withTimeLimit(storeTimeoutMs, hostsInBackups(world, others, identity), late)
     return { known: new Map([...known, ...more]) }
   } catch (error) {
     return { known, why: because(error) }
   }
 }
 
-/** Milliseconds. A store that does not answer must not block a health check. */
-const storeWithin = 20_000
+/** A store that does not answer must not block a health check. */
+const storeTimeoutMs = 20_000
 
-const late = () => new Failed(`the backups can't be read within ${storeWithin / 1000} s`)
+const late = () => new Failed(`the backups can't be read within ${storeTimeoutMs / 1000} s`)
 
 /** `a2 has the new id …-S7; its old id …-S2 has been unreachable since 2026-11-20T02:11Z`. */
 export function sayUnreachable({ id: itsId, since, host, newId }: UnreachableAgent): string {

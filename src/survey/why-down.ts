@@ -24,7 +24,7 @@ export async function adviseOnHost({ hosts }: Nodes, node: NodeName): Promise<st
   try {
     const host = await hosts.host(node)
     const { value } = readSaid(
-      (await host.run(hostCausesScript, { purpose: 'looking for causes', as: 'root', within: 10_000 })).stdout,
+      (await host.run(hostCausesScript, { purpose: 'looking for causes', as: 'root', timeoutMs: 10_000 })).stdout,
     )
     const full = value('full')
     if (full?.startsWith('/'))
@@ -38,8 +38,8 @@ export async function adviseOnHost({ hosts }: Nodes, node: NodeName): Promise<st
   }
 }
 
-/** Milliseconds. Such a server answers at once; a frozen one was waited for already. */
-const answerWithin = 2000
+/** Such a server answers at once; a frozen one was waited for already. */
+const answerTimeoutMs = 2000
 
 /** Whether the server runs, and only lacks the others. */
 export const waitsForQuorum = (world: Nodes, node: NodeName): Promise<boolean> =>
@@ -48,7 +48,7 @@ export const waitsForQuorum = (world: Nodes, node: NodeName): Promise<boolean> =
       () => false,
       (error: unknown) => error instanceof WaitsForQuorum,
     ),
-    pause(answerWithin, false, { ref: false }),
+    pause(answerTimeoutMs, false, { ref: false }),
   ])
 
 /** When two of three servers are down, the third is out of the quorum too. It must not be restarted. */

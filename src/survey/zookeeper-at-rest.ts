@@ -15,8 +15,8 @@ import { inDataFolders } from './in-data-folders.ts'
 import { provesDown } from './outage.ts'
 import { serverState, ZooKeeperDown } from './zookeeper-server.ts'
 
-const scriptWithin = 60_000
-const idleWithin = 60_000
+const scriptTimeoutMs = 60_000
+const idleTimeoutMs = 60_000
 
 /** All masters, sorted as in an election; those that can't be read come last, with the reason. */
 export async function membersAtRest(world: Pick<World, 'hosts' | 'file'>): Promise<readonly MemberOnDisk[]> {
@@ -60,7 +60,7 @@ async function memberAtRest(
     purpose: "listing ZooKeeper's files",
     as: server,
     args: [server.root],
-    within: scriptWithin,
+    timeoutMs: scriptTimeoutMs,
   })
   const lines = stdout.split('\n')
   if (ended.exit !== 0 || !lines.includes('end'))
@@ -86,7 +86,7 @@ async function lastLogged(host: Host, server: ZookeeperServer, logs: readonly st
       purpose: "reading ZooKeeper's log",
       as: server,
       args: [server.root, name],
-      idleWithin,
+      idleTimeoutMs,
     })
     const last = await lastRecordOf(stdout)
     if (last !== undefined) return last

@@ -25,7 +25,7 @@ export async function hotCopy(
     purpose: "copying ZooKeeper's files",
     as: server,
     args: [server.root],
-    idleWithin: idleTimeoutMs,
+    idleTimeoutMs,
     ...(signal && { signal }),
   }
   return host.stream(inDataFolders(server, `anyEpoch=${anyEpoch ? 'yes' : ''}\n${zookeeperCopyScript}`), options)

@@ -18,7 +18,7 @@ import {
   WordRefused,
 } from '../zookeeper/session/four-letter.ts'
 
-const within = 10_000
+const timeoutMs = 10_000
 
 /** The server is starting, stopping, frozen or without a quorum. */
 export class ZooKeeperDown extends NodeError {}
@@ -44,11 +44,11 @@ async function asked<T>(
 ): Promise<T> {
   const host = await world.hosts.host(node)
   const { port, loopback = false } = zookeeperOn(world, node)
-  const line = await host.connect(port, { within, loopback }).catch((error: unknown) => {
+  const line = await host.connect(port, { timeoutMs, loopback }).catch((error: unknown) => {
     throw error instanceof PortClosed ? notRunning('ZooKeeper', node, port) : error
   })
   try {
-    return await waitingFor('ZooKeeper on', node, blamingCarrier(line, ask(line, within)))
+    return await waitingFor('ZooKeeper on', node, blamingCarrier(line, ask(line, timeoutMs)))
   } catch (error) {
     throw named(node, error)
   }

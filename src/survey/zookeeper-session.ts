@@ -29,9 +29,9 @@ export async function connectionOptions(world: World, masters: readonly NodeName
   return {
     dial: inOrder.map(name => ({
       name,
-      async connect(within: number) {
+      async connect(timeoutMs: number) {
         const { port, loopback = false } = zookeeperOn(world, name)
-        return (await world.hosts.host(name)).connect(port, { within, loopback })
+        return (await world.hosts.host(name)).connect(port, { timeoutMs, loopback })
       },
     })),
     timeoutMs: seconds(sessionTimeout) * 1000,
@@ -75,7 +75,7 @@ async function wayToPort(world: World, name: NodeName): Promise<'works' | 'no-lo
   if (!host) return 'no-login'
   const { port, loopback = false } = zookeeperOn(world, name)
   try {
-    const line = await host.connect(port, { within: portTimeoutMs, loopback })
+    const line = await host.connect(port, { timeoutMs: portTimeoutMs, loopback })
     line.on('error', () => {}).destroy()
     return 'works'
   } catch (error) {

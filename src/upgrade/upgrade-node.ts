@@ -65,11 +65,11 @@ const isInstalled = ({ version, packages }: NodeStatus, script: ActionOf<'upgrad
 
 /** Starts what pkgpanda has stopped. Its recovery at boot does not. */
 const startAgain = (world: World, node: string): Promise<string> =>
-  askAsRoot(world, node, startServices, { purpose: 'starting its services', within: 60_000 })
+  askAsRoot(world, node, startServices, { purpose: 'starting its services', timeoutMs: 60_000 })
 
-/** Milliseconds. DC/OS completes an interrupted installation when the node boots, if nothing was moved yet. */
-const setupWithin = 120_000
-const setupAskEvery = 1_000
+/** DC/OS completes an interrupted installation when the node boots, if nothing was moved yet. */
+const setupTimeoutMs = 120_000
+const setupPollIntervalMs = 1_000
 
 /** Waits for an interrupted installation to be completed, but not forever. */
 async function afterBoot(world: World, node: string, { signal, say }: StepContext): Promise<NodeStatus> {
@@ -77,11 +77,13 @@ async function afterBoot(world: World, node: string, { signal, say }: StepContex
   let told = false
   for (;;) {
     const said = await askNode(world, node)
-    if (!said.brokenSwap || performance.now() - begun > setupWithin) return said
+    if (!said.brokenSwap || performance.now() - begun > setupTimeoutMs) return said
     if (!told)
-      say(`the script was interrupted; waiting up to ${setupWithin / 1000} s for the boot to finish the installation`)
+      say(
+        `the script was interrupted; waiting up to ${setupTimeoutMs / 1000} s for the boot to finish the installation`,
+      )
     told = true
-    await wait(setupAskEvery, undefined, { signal })
+    await wait(setupPollIntervalMs, undefined, { signal })
   }
 }
 

@@ -34,7 +34,7 @@ import {
   type StartOrder,
 } from './trial-restore/scratch-server.ts'
 
-const within = 60_000
+const timeoutMs = 60_000
 /** Bytes of disk, and megabytes of memory beside the heap, that the master keeps. */
 const diskLeft = 1024 * 1024 * 1024
 const memoryLeftMb = 512
@@ -150,7 +150,7 @@ async function findServerOn(host: Host, home: string | undefined): Promise<Found
     purpose: 'looking for ZooKeeper',
     as: 'root',
     args: [home ?? ''],
-    within,
+    timeoutMs,
   })
   if (ended.exit === 0) return parseFound(stdout)
   throw new DcosctlError('REFUSED', {
@@ -180,7 +180,7 @@ async function requireRoom(host: Host, files: UnpackedFiles): Promise<void> {
  * The login user, who can read everything with sudo anyway; for root, the user who runs ZooKeeper.
  */
 async function unprivilegedUser(host: Host, server: ServiceData): Promise<string> {
-  const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', within })
+  const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
   if (stdout.trim() !== 'root') return stdout.trim()
   const shown = server.owner ?? (await runStep(host, 'systemctl show -p User "$1"', [server.unit]))
   const owner = shown.trim().replace(/^User=/, '')
@@ -210,7 +210,7 @@ async function startOn(host: Host, order: Order): Promise<ScratchServer> {
   const command = [java, ...javaOptions(order), '-cp', classPath, mainClass, config]
   await runStep(host, startScript, [unit, user, folder, String(seconds), ...command])
   return {
-    dial: () => host.connect(port, { within, loopback: true }),
+    dial: () => host.connect(port, { timeoutMs, loopback: true }),
     async hasEnded() {
       const [state, ...log] = (await runStep(host, endedScript, [unit, folder, user])).split('\n')
       return state === 'ended' ? log.join('\n') : undefined
@@ -221,4 +221,4 @@ async function startOn(host: Host, order: Order): Promise<ScratchServer> {
 }
 
 const runStep = (host: Host, script: string, args: readonly string[], as: RunAs = 'root'): Promise<string> =>
-  outputOf(host, 'a step of the drill', script, { as, args, within })
+  outputOf(host, 'a step of the drill', script, { as, args, timeoutMs })

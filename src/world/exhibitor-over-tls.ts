@@ -12,14 +12,14 @@ export const maySpeakTls = (error: unknown): boolean =>
 export async function askExhibitorOverTls(
   host: Host,
   path: string,
-  within: number,
+  timeoutMs: number,
 ): Promise<ServiceAnswer | undefined> {
-  const args = [host.address, path, String(within / 1000)]
+  const args = [host.address, path, String(timeoutMs / 1000)]
   const ran = await host.run(askOverTlsScript, {
     purpose: 'asking Exhibitor over TLS',
     as: 'root',
     args,
-    within: within + 5_000,
+    timeoutMs: timeoutMs + 5_000,
   })
   if (ran.exit === noCertificate) return undefined
   if (ran.exit !== 0)

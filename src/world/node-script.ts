@@ -15,7 +15,7 @@ import { adviceOnRunningStep } from './step-advice.ts'
 import { bootstrapName, type World } from './world.ts'
 
 /** Milliseconds without reaching the node after which following pauses the run; the node goes on by itself. */
-const giveUpAfter = 5 * 60_000
+const giveUpAfterMs = 5 * 60_000
 
 /** Each try has a memory of its own on the node, so that the result of an earlier one is not taken for it. */
 export const stepNameOf = ({ file }: World, node: NodeName, { run, part, attempt }: StepContext): StepName => ({
@@ -69,10 +69,10 @@ export async function scriptEnd(
     )
     const unreachable = (why: string) =>
       say(
-        `lost the connection to ${node}; its script may still run. Trying for ${sayRoughly(giveUpAfter / 1000)}: ${why}`,
+        `lost the connection to ${node}; its script may still run. Trying for ${sayRoughly(giveUpAfterMs / 1000)}: ${why}`,
       )
     const silent = watchSilence(world, node, says, name, say)
-    return await followStep(reach, name, { say, signal, unreachable, silent, giveUpAfter })
+    return await followStep(reach, name, { say, signal, unreachable, silent, giveUpAfterMs })
   } catch (error) {
     if (error instanceof Fenced || error instanceof StillRunning || signal.aborted) throw error
     if (error instanceof StepBusy) {

@@ -13,7 +13,7 @@ import { waitingFor } from '../output/waiting.ts'
 import type { NodeName } from '../plan/types.ts'
 import { EmptyMachine, TimeLimitPassed, Unreachable } from '../ssh/errors.ts'
 import type { Host, Hosts } from '../ssh/host.ts'
-import { defaultKeepalive, openHosts } from '../ssh/hosts.ts'
+import { defaultKeepalive, type HostsOptions, openHosts } from '../ssh/hosts.ts'
 import { memberNamed } from './kind.ts'
 import { openStore, signingFor } from './open-store.ts'
 import { type AtLogin, bootstrapName, dialOf, type Node, type World } from './world.ts'
@@ -101,11 +101,14 @@ function memberHosts(file: ClusterFile, environment: NodeJS.ProcessEnv, setups: 
   })
 }
 
-function loginOf({ ssh }: ClusterFile, environment: NodeJS.ProcessEnv) {
+function loginOf(
+  { ssh }: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): Pick<HostsOptions, 'ssh' | 'pulse' | 'sudoPassword'> {
   const sudo = ssh.sudoPassword
   return {
     ssh: { ...ssh, agent: environment.SSH_AUTH_SOCK },
-    pulse: { ...defaultKeepalive, connectWithin: seconds(ssh.connectWithin) * 1000 },
+    pulse: { ...defaultKeepalive, connectTimeoutMs: seconds(ssh.connectWithin) * 1000 },
     ...(sudo ? { sudoPassword: () => readSecret('The sudo password', sudo, environment) } : {}),
   }
 }
@@ -123,7 +126,7 @@ function bootstrapHosts(
   })
 }
 
-const scriptWithin = 30_000
+const scriptTimeoutMs = 30_000
 
 /** Nothing may be asked of it, so it counts as a master that is switched off: what can do without one goes on. */
 class EmptyMasterError extends Unreachable {}
@@ -142,7 +145,7 @@ export async function checkIdentity(
   const { stdout, exit } = await host.run(nodeScript, {
     purpose: 'identifying the node',
     as: ssh.sudoPassword ? 'login' : 'root',
-    within: scriptWithin,
+    timeoutMs: scriptTimeoutMs,
   })
   const status = readNode(stdout)
   if (status.detectIpHangs) throw new TimeLimitPassed(node.name, describeHangingDetectIp(node.name))

@@ -7,9 +7,9 @@ import { inPieces, measured } from '../store/bytes.ts'
 import type { Stored } from '../store/store.ts'
 
 export const pieceBytes = 4 * 1024 * 1024
-const pieceWithin = 120_000
+const pieceTimeoutMs = 120_000
 const tries = 4
-const retryAfter = 2_000
+const retryDelayMs = 2_000
 
 export interface RemoteFile {
   /** Called before each piece, so that lost connections are made again. */
@@ -55,14 +55,14 @@ async function sendPiece(
     try {
       const host = await hostOf()
       const args = [path, String(at), String(at + piece.length)]
-      const options = { as, args, stdin: piece, within: pieceWithin, ...(signal ? { signal } : {}) }
+      const options = { as, args, stdin: piece, timeoutMs: pieceTimeoutMs, ...(signal ? { signal } : {}) }
       await outputOf(host, `writing ${path}`, pieceScript, options)
       return
     } catch (error) {
       const passes =
         error instanceof SshConnectionLost || error instanceof Unreachable || error instanceof TimeLimitPassed
       if (!passes || left === 1) throw error
-      await wait(retryAfter, undefined, { signal })
+      await wait(retryDelayMs, undefined, { signal })
     }
   }
 }

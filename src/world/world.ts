@@ -66,12 +66,12 @@ export function dialOf(file: ClusterFile, { name, address }: Pick<Node, 'name' |
 }
 
 /** Milliseconds for one small question to one node. */
-const small = { within: 15_000 } as const
+const small = { timeoutMs: 15_000 } as const
 
 /** Bytes of a response that lists all agents, tasks or apps: 10,000 agents make about 100 MB. */
 export const largestAnswer = 256 * 1024 * 1024
 
-const big = { within: 60_000, maxBytes: largestAnswer } as const
+const big = { timeoutMs: 60_000, maxBytes: largestAnswer } as const
 
 interface Listener {
   readonly ports: readonly number[]
@@ -117,7 +117,7 @@ export function serviceOn(
         } catch (error) {
           if (error instanceof PortClosed) continue
           const secured = which === 'exhibitor' && maySpeakTls(error)
-          const answer = secured && (await askExhibitorOverTls(host, request.path, asked.within))
+          const answer = secured && (await askExhibitorOverTls(host, request.path, asked.timeoutMs))
           if (!answer) throw error
           return answer
         }

@@ -32,7 +32,7 @@ try {
     purpose: 'a test',
     as: 'root',
     args: [node.files],
-    idleWithin: 60_000,
+    idleTimeoutMs: 60_000,
   })
   const { plain, result } = decodeWhileCopying(stdout, copy => decodeZookeeperArchive(copy, { fuzzEnd: 0n }))
   const object = await writer.object('zookeeper/files.tar', plain, () => contentOf('zookeeper-files'))

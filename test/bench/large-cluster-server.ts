@@ -124,7 +124,7 @@ function answerOf(address: string, port: number, method: string, path: string, b
   const made =
     port === 8080 && long[path]
       ? Promise.resolve({ status: 200, headers: {}, body: Buffer.from(JSON.stringify(long[path])) })
-      : node.host.http({ port, path, within: 1000, ...(method === 'POST' && { method, body }) })
+      : node.host.http({ port, path, timeoutMs: 1000, ...(method === 'POST' && { method, body }) })
   answers.set(key, made)
   return made
 }
@@ -160,7 +160,7 @@ function runScript(channel: ServerChannel, address: string, command: string): vo
     const [line = '', ...script] = said.toString('utf8', header[0].length, header[0].length + length - 1).split('\n')
     const args = [...line.matchAll(/'([^']*)'|(\S+)/g)].slice(2).map(([, quoted, bare]) => quoted ?? bare ?? '')
     const host = (nodes.get(address) ?? first).host
-    host.run(script.join('\n'), { purpose: 'a test', as: 'root', within: 1000, args }).then(
+    host.run(script.join('\n'), { purpose: 'a test', as: 'root', timeoutMs: 1000, args }).then(
       ({ exit, stdout }) => end(exit, stdout),
       error => end(1, String(error)),
     )
@@ -187,7 +187,7 @@ const serve = (connection: Connection, { port: from }: { readonly port: number }
     if (destPort === 2181) {
       nodes
         .get(address)
-        ?.host.connect(destPort, { within: 1000 })
+        ?.host.connect(destPort, { timeoutMs: 1000 })
         .then(
           line => {
             const channel = accept()

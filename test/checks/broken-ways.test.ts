@@ -91,7 +91,7 @@ describe('while the way to the nodes fails', unless(whyNoSshd), () => {
     return server.port
   }
   const atRequest = (fault: 'drop' | 'freeze') => portOfServer(server => accept => accept().on('data', server[fault]))
-  const quick = { pulse: { connectWithin: 2000, keepaliveEvery: 300 } }
+  const quick = { pulse: { connectTimeoutMs: 2000, keepaliveIntervalMs: 300 } }
 
   const late = (host: Host) => Promise.reject(new TimeLimitPassed(host.name, { what: 'a script took too long' }))
   /** Only the first login of each node works. */

@@ -12,7 +12,8 @@ const coreos = {
 }
 
 const printed = async (script: string) =>
-  (await (await localShell(scratch(), coreos)).run(script, { purpose: 'a test', as: 'login', within: 60_000 })).stdout
+  (await (await localShell(scratch(), coreos)).run(script, { purpose: 'a test', as: 'login', timeoutMs: 60_000 }))
+    .stdout
 
 test('a node of DC/OS tells them without hostname -I', async () => {
   expect(readNode(await printed(nodeScript)).addresses).toEqual(['192.0.2.11', '2001:db8::11'])

@@ -25,7 +25,11 @@ describe.each([
     }
     const programs = { systemctl: `[ "$*" = 'is-active ${activeUnit}' ]`, timedatectl: '', curl: 'exit 7' }
     const host = await localShell(scratch(), programs)
-    const ran = await host.run(script.replaceAll('/run/', `${run}/`), { purpose: 'a test', as: 'root', within: 60_000 })
+    const ran = await host.run(script.replaceAll('/run/', `${run}/`), {
+      purpose: 'a test',
+      as: 'root',
+      timeoutMs: 60_000,
+    })
     expect(ran.exit).toBe(0)
     return parse(ran.stdout)
   }

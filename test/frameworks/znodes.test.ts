@@ -25,7 +25,7 @@ describe('the znodes of a removed framework', unless(ensembleUnavailable), () =>
       hosts: {
         host: async node => ({
           ...fake.node(node).host,
-          connect: async (_port, { within }) => server.member.connect(within),
+          connect: async (_port, { timeoutMs }) => server.member.connect(timeoutMs),
         }),
         close: async () => {},
       },

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { askAgain } from '../../src/health/ask-again.ts'
 
 const at = (seconds: number) => new Date(Date.UTC(2026, 10, 20, 5, 0, seconds))
-const quick = { within: 50, goodFor: 0 }
+const quick = { timeoutMs: 50, maxAgeMs: 0 }
 
 test('what can no longer be had is shown as it was, with its time and the reason', async () => {
   const answers = [async () => 'leader', async () => Promise.reject(new Error('m1 is down'))]
@@ -44,7 +44,7 @@ test('an answer is asked for again when it is too old, and at once after a failu
       if (answer instanceof Error) throw answer
       return answer
     },
-    { within: 50, goodFor: 60_000 },
+    { timeoutMs: 50, maxAgeMs: 60_000 },
   )
 
   expect(await ask(at(0))).toEqual({ value: 'first' })

@@ -150,7 +150,7 @@ test.for([
   const outbound = { environment: { http_proxy: await fakeProxy(status) }, warn: (line: string) => warnings.push(line) }
   const url = new Secret(`http://chat.corp.test:${port}/hook?token=1`)
 
-  const trouble = await sendHttp({ url, method: 'POST', json: {} }, { within: 10_000, pauses: [] }, outbound)
+  const trouble = await sendHttp({ url, method: 'POST', json: {} }, { timeoutMs: 10_000, pauses: [] }, outbound)
 
   expect({ trouble, received, warnings }).toEqual({ trouble: undefined, received: ['/hook?token=1'], warnings: advice })
 })

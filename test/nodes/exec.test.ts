@@ -41,7 +41,7 @@ function hostsThatExit(asked: RunOptions[] = []) {
 }
 const any = () => fakeWorld().world.hosts.host('m1')
 
-const order = { command: ['uptime', '-p'], as: 'login', within: 60 } as const
+const order = { command: ['uptime', '-p'], as: 'login', timeoutSeconds: 60 } as const
 
 test('a command runs as the login user unless root is asked for, with a time limit on the node', async () => {
   const asked: RunOptions[] = []

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../src/base/secret.ts'
 import { sendHttp } from '../../src/notify/http-notification.ts'
 
-const quick = { within: 10_000, pauses: [1, 1] }
+const quick = { timeoutMs: 10_000, pauses: [1, 1] }
 const token = 'T0KEN-in-the-path'
 
 interface Receiver {
@@ -78,7 +78,7 @@ test('a redirection is not followed: a POST would become a GET, and a log-in pag
 test('silence ends after the time limit of each try', async () => {
   const { url, heard } = await receiver(() => undefined)
 
-  const impatient = { within: 200, pauses: [1, 1] }
+  const impatient = { timeoutMs: 200, pauses: [1, 1] }
 
   expect(await sendHttp({ url: new Secret(url), method: 'GET' }, impatient)).toBe('no answer within 0.2 s')
   expect(heard).toHaveLength(3)

@@ -44,7 +44,7 @@ test('a failure is logged without the output that its message quotes', async () 
 
   for (const error of [new ScriptFailed('m1', 1, 'hidden', 'asking'), new Error('hidden')])
     await expect(logged(operation, () => Promise.reject(error))).rejects.toBe(error)
-  await sendHttp({ url, method: 'POST' }, { within: hangLimitMs, pauses: [] }, { environment: {}, warn() {} })
+  await sendHttp({ url, method: 'POST' }, { timeoutMs: hangLimitMs, pauses: [] }, { environment: {}, warn() {} })
 
   expect(lines.map(line => line.split(': failed: ')[1])).toEqual(['ScriptFailed\n', 'Error\n', 'ECONNREFUSED\n'])
   expect(lines.join('')).not.toMatch(/hidden|127\.0/)

@@ -52,7 +52,7 @@ test('is refused where nothing else was asked for, before a cluster is surveyed 
 test('is skipped at once', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy({ is: 'skip', within: 0 }, answers(busy()), taken, time)
+  const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: 0 }, answers(busy()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({ code: 'SKIPPED', exitCode: 5, state: 'No backup was taken.' })
   expect(time.at()).toBe(0)
@@ -61,7 +61,7 @@ test('is skipped at once', async () => {
 test('waits, and is taken when the run has ended or pauses', async () => {
   const time = simulatedTime()
 
-  const came = await whenNotBusy({ is: 'skip', within: 7200 }, answers(busy(), busy(), undefined), taken, time)
+  const came = await whenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, answers(busy(), busy(), undefined), taken, time)
 
   expect(came).toBe('taken')
   expect(time.at()).toBe(60)
@@ -70,7 +70,7 @@ test('waits, and is taken when the run has ended or pauses', async () => {
 test('waits to its deadline and no longer, then is skipped', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy({ is: 'skip', within: 100 }, answers(busy()), taken, time)
+  const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: 100 }, answers(busy()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({
     code: 'SKIPPED',
@@ -84,7 +84,7 @@ test.for([0, 7200])(
   async within => {
     const time = simulatedTime()
 
-    const attempt = whenNotBusy({ is: 'skip', within }, answers(undriven()), taken, time)
+    const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: within }, answers(undriven()), taken, time)
 
     await expect(attempt).rejects.toMatchObject({ code: 'LOCKED', exitCode: 11 })
     expect(time.at()).toBe(0)
@@ -94,7 +94,7 @@ test.for([0, 7200])(
 test('waits no longer for a run whose driver dies meanwhile', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy({ is: 'skip', within: 7200 }, answers(busy(), undriven()), taken, time)
+  const attempt = whenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, answers(busy(), undriven()), taken, time)
 
   await expect(attempt).rejects.toMatchObject({ code: 'LOCKED', exitCode: 11 })
   expect(time.at()).toBe(30)
@@ -104,13 +104,18 @@ test('goes on waiting while ZooKeeper has a moment without a leader', async () =
   const time = simulatedTime()
   const question = answers(busy(), new Error('no server answers'), undefined)
 
-  expect(await whenNotBusy({ is: 'skip', within: 7200 }, question, taken, time)).toBe('taken')
+  expect(await whenNotBusy({ is: 'skip', timeoutSeconds: 7200 }, question, taken, time)).toBe('taken')
 })
 
 test('does not wait for a cluster that can not be asked at all', async () => {
   const time = simulatedTime()
 
-  const attempt = whenNotBusy({ is: 'skip', within: 7200 }, answers(new Error('no server answers')), taken, time)
+  const attempt = whenNotBusy(
+    { is: 'skip', timeoutSeconds: 7200 },
+    answers(new Error('no server answers')),
+    taken,
+    time,
+  )
 
   await expect(attempt).rejects.toThrow('no server answers')
   expect(time.at()).toBe(0)
@@ -124,7 +129,7 @@ test('a changing run that begins in between is waited for as well', async () => 
     return 'taken'
   }
 
-  expect(await whenNotBusy({ is: 'skip', within: 60 }, answers(undefined), work, time)).toBe('taken')
+  expect(await whenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, time)).toBe('taken')
   expect(time.at()).toBe(30)
 })
 
@@ -136,7 +141,7 @@ test('a master that is away because a run began in between is waited for, too', 
   }
 
   expect(
-    await whenNotBusy({ is: 'skip', within: 60 }, answers(undefined, busy(), undefined), work, simulatedTime()),
+    await whenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined, busy(), undefined), work, simulatedTime()),
   ).toBe('taken')
 })
 
@@ -147,8 +152,8 @@ test('a backup that fails is not tried again', async () => {
     throw new Error('the store is gone')
   }
 
-  await expect(whenNotBusy({ is: 'skip', within: 60 }, answers(undefined), work, simulatedTime())).rejects.toThrow(
-    'gone',
-  )
+  await expect(
+    whenNotBusy({ is: 'skip', timeoutSeconds: 60 }, answers(undefined), work, simulatedTime()),
+  ).rejects.toThrow('gone')
   expect(tries).toBe(1)
 })

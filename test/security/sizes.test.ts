@@ -128,7 +128,7 @@ test('the output of a step that has no line ends is said in parts', async () => 
   const said: number[] = []
 
   const step = { run: 'r', part: 'masters/m1/upgrade' }
-  await followStep(async () => ({ ...host, run }), step, { say: line => said.push(line.length), giveUpAfter: 1000 })
+  await followStep(async () => ({ ...host, run }), step, { say: line => said.push(line.length), giveUpAfterMs: 1000 })
 
   expect(said.reduce((sum, length) => sum + length, 0)).toBe(100 * 48 * 1024)
   expect(Math.max(...said)).toBeLessThan(MiB / 10)

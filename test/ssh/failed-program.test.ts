@@ -112,7 +112,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
   let hosts: Hosts
   let host: Host
   const script = 'look() { shown=$(systemctl show -p "$1" 2>&1) || return 4; }\nlook "$1"'
-  const options = { purpose: 'looking at a step', as: 'login', args: ['hidden'], within: 30_000 } as const
+  const options = { purpose: 'looking at a step', as: 'login', args: ['hidden'], timeoutMs: 30_000 } as const
   const message = 'looking at a step on a2 ended with exit 4 (last failed program: systemctl, exit 1)'
 
   beforeAll(async () => {
@@ -137,7 +137,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
   test('so does that of a stream, which root runs as another user', async () => {
     const as = sshd.user === 'root' ? { user: 'root' } : 'login'
-    const stream = await host.stream(script, { ...options, as, idleWithin: 30_000 })
+    const stream = await host.stream(script, { ...options, as, idleTimeoutMs: 30_000 })
 
     await expect(stream.toArray()).rejects.toMatchObject({ message })
   })

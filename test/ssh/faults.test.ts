@@ -83,19 +83,19 @@ done
 test('a line that drops in mid-command rejects what was under way, and the next call dials again', async () => {
   const { hosts, server } = await open()
   const m1 = await hosts.host('m1')
-  const running = m1.run('echo begun; sleep 30', { purpose: 'a test', as: 'login', within: hangLimitMs })
-  const stdout = await m1.stream('echo first; sleep 30', { purpose: 'a test', as: 'login', idleWithin: hangLimitMs })
+  const running = m1.run('echo begun; sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })
+  const stdout = await m1.stream('echo first; sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: hangLimitMs })
   await new Promise(resolve => stdout.once('readable', resolve))
 
   server.drop()
 
   await expect(running).rejects.toBeInstanceOf(SshConnectionLost)
   await expect(stdout.toArray()).rejects.toBeInstanceOf(SshConnectionLost)
-  await expect(m1.run('true', { purpose: 'a test', as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(
+  await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
     SshConnectionLost,
   )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+  expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     stdout: 'back\n',
   })
   expect(server.logins).toBe(2)
@@ -104,20 +104,20 @@ test('a line that drops in mid-command rejects what was under way, and the next 
 test('a line that nobody uses is closed, and the next call dials again', async () => {
   const sockets = () => process.getActiveResourcesInfo().filter(kind => kind === 'TCPSocketWrap').length
   stopClock()
-  const { hosts, server } = await open({ idleAfter: 100 })
+  const { hosts, server } = await open({ closeIdleAfterMs: 100 })
   const before = sockets()
   const m1 = await hosts.host('m1')
-  await m1.run('true', { purpose: 'a test', as: 'login', within: hangLimitMs })
+  await m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })
 
   await vi.advanceTimersByTimeAsync(200)
   vi.useRealTimers()
 
   await expect.poll(sockets).toBe(before)
-  await expect(m1.run('true', { purpose: 'a test', as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(
+  await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
     SshConnectionLost,
   )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+  expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     stdout: 'back\n',
   })
   expect(server.logins).toBe(2)
@@ -130,22 +130,22 @@ test('keys and known_hosts are read once, however often nodes are dialled', asyn
 
   server.drop()
 
-  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', within: hangLimitMs })).rejects.toBeInstanceOf(
+  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(
     SshConnectionLost,
   )
   const again = await hosts.host('m1')
-  expect(await again.run('echo back', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+  expect(await again.run('echo back', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     stdout: 'back\n',
   })
 })
 
 test('a line with a command under way is not idle, however long it says nothing', async () => {
   stopClock()
-  const { hosts, server } = await open({ idleAfter: 40 })
+  const { hosts, server } = await open({ closeIdleAfterMs: 40 })
   const m1 = await hosts.host('m1')
   const gate = join(folder.path, 'gate')
   const script = `until [ -e ${gate} ]; do sleep 0.05; done; echo done`
-  const stdout = await m1.stream(script, { purpose: 'a test', as: 'login', idleWithin: hangLimitMs })
+  const stdout = await m1.stream(script, { purpose: 'a test', as: 'login', idleTimeoutMs: hangLimitMs })
 
   await vi.advanceTimersByTimeAsync(500)
   vi.useRealTimers()
@@ -169,9 +169,9 @@ test('closing lets go of a frozen host at once: a socket that waited for its ans
 
 test('a frozen host is an error after the keepalive ran out, not a wait without end', async () => {
   stopClock()
-  const { hosts, server } = await open({ pulse: { keepaliveEvery: 100, keepaliveMisses: 2 } })
+  const { hosts, server } = await open({ pulse: { keepaliveIntervalMs: 100, keepaliveMisses: 2 } })
   const m1 = await hosts.host('m1')
-  const stdout = await m1.stream('sleep 30', { purpose: 'a test', as: 'login', idleWithin: hangLimitMs })
+  const stdout = await m1.stream('sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: hangLimitMs })
 
   server.freeze()
   await vi.advanceTimersByTimeAsync(2 * hangLimitMs)
@@ -184,7 +184,7 @@ test('a port that accepts and never speaks is unreachable after the connect dead
   await new Promise<void>(resolve => silent.listen(0, '127.0.0.1', resolve))
   const address = silent.address()
   const port = typeof address === 'object' && address ? address.port : 0
-  const { hosts } = await open({ nodes: [{ name: 'm1', port, key: hostKey }], pulse: { connectWithin: 200 } })
+  const { hosts } = await open({ nodes: [{ name: 'm1', port, key: hostKey }], pulse: { connectTimeoutMs: 200 } })
 
   await expect(hosts.host('m1')).rejects.toBeInstanceOf(Unreachable)
   silent.close()
@@ -194,7 +194,9 @@ test('a node that opens no session fails at the deadline of the call', async () 
   const { hosts } = await open({}, { silentSessions: true })
   const m1 = await hosts.host('m1')
 
-  await expect(m1.run('true', { purpose: 'a test', as: 'login', within: 200 })).rejects.toBeInstanceOf(TimeLimitPassed)
+  await expect(m1.run('true', { purpose: 'a test', as: 'login', timeoutMs: 200 })).rejects.toBeInstanceOf(
+    TimeLimitPassed,
+  )
 })
 
 test('a script that takes too long, prints too much or is called off ends with an error of its own', async () => {
@@ -202,22 +204,22 @@ test('a script that takes too long, prints too much or is called off ends with a
   const m1 = await hosts.host('m1')
   const signal = AbortSignal.timeout(200)
 
-  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', within: 300 })).rejects.toBeInstanceOf(
+  await expect(m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: 300 })).rejects.toBeInstanceOf(
     TimeLimitPassed,
   )
   await expect(
-    m1.run('yes', { purpose: 'a test', as: 'login', within: hangLimitMs, maxBytes: 10_000 }),
+    m1.run('yes', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs, maxBytes: 10_000 }),
   ).rejects.toBeInstanceOf(TooMuchOutput)
   await expect(
-    m1.run('sleep 30', { purpose: 'a test', as: 'login', within: hangLimitMs, signal }),
+    m1.run('sleep 30', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs, signal }),
   ).rejects.toBeInstanceOf(Aborted)
   stopClock()
-  const stdout = await m1.stream('echo once; sleep 30', { purpose: 'a test', as: 'login', idleWithin: 2_000 })
+  const stdout = await m1.stream('echo once; sleep 30', { purpose: 'a test', as: 'login', idleTimeoutMs: 2_000 })
   await new Promise(resolve => stdout.once('readable', resolve))
   await vi.advanceTimersByTimeAsync(2_000)
   vi.useRealTimers()
   await expect(stdout.toArray()).rejects.toBeInstanceOf(TimeLimitPassed)
-  expect(await m1.run('echo still fine', { purpose: 'a test', as: 'login', within: hangLimitMs })).toMatchObject({
+  expect(await m1.run('echo still fine', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).toMatchObject({
     exit: 0,
   })
 })
@@ -226,7 +228,7 @@ test('a reader who rests is not taken for a silent script', async () => {
   const { hosts } = await open()
   const m1 = await hosts.host('m1')
   stopClock()
-  const stdout = await m1.stream('head -c 20000000 /dev/zero', { purpose: 'a test', as: 'login', idleWithin: 2_000 })
+  const stdout = await m1.stream('head -c 20000000 /dev/zero', { purpose: 'a test', as: 'login', idleTimeoutMs: 2_000 })
   while (stdout.readableLength < stdout.readableHighWaterMark) await nextTurn()
 
   await vi.advanceTimersByTimeAsync(2_500)
@@ -299,7 +301,7 @@ test('a sudo that requires a password gets it on stdin, and it is seen nowhere',
     purpose: 'a test',
     as: 'root',
     stdin: Buffer.from('for the script\n'),
-    within: hangLimitMs,
+    timeoutMs: hangLimitMs,
   })
 
   expect(ran.stdout).toMatch(/^for the script\n/)
@@ -315,7 +317,7 @@ test('a password that sudo did not ask for does not reach the script', async () 
     purpose: 'a test',
     as: 'root',
     stdin: Buffer.from('only this'),
-    within: hangLimitMs,
+    timeoutMs: hangLimitMs,
   })
 
   expect(ran).toEqual({ exit: 0, stdout: 'only this', stderr: '' })
@@ -325,7 +327,7 @@ test('a wrong password for sudo is an error that does not repeat it', async () =
   const { hosts } = await open({ sudoPassword: new Secret('wr0ng') }, { env: await simulatedSudo(asksForPassword) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', within: hangLimitMs }).catch(error => error)
+  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', timeoutMs: hangLimitMs }).catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefused)
   expect(refusal.message).toContain('does not take the password')
@@ -340,7 +342,7 @@ test.each([
   const { hosts } = await open({}, { env: await simulatedSudo(`echo '${said}' >&2; exit 1`) })
   const m1 = await hosts.host('m1')
 
-  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', within: hangLimitMs }).catch(error => error)
+  const refusal = await m1.run('true', { purpose: 'a test', as: 'root', timeoutMs: hangLimitMs }).catch(error => error)
 
   expect(refusal).toBeInstanceOf(SudoRefused)
   expect(refusal.message).toMatch(expected)

@@ -50,7 +50,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   const name = () => ({ run: `r${round}`, part: 'masters/m1/upgrade', base })
   const order = (script: string, token = 5) => ({ ...name(), script, token })
   const follow = async (said: string[] = []) =>
-    followStep(() => hosts.host('m1'), name(), { say: line => said.push(line), giveUpAfter: hangLimitMs })
+    followStep(() => hosts.host('m1'), name(), { say: line => said.push(line), giveUpAfterMs: hangLimitMs })
   const runsOf = async () =>
     (await readFile(systemd.runs, 'utf8')).split('\n').filter(unit => unit === `${stepPaths(name()).unit}.service`)
       .length
@@ -81,7 +81,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
     await m1.run(`systemctl stop ${stepPaths(name()).unit}.service`, {
       purpose: 'a test',
       as: 'root',
-      within: hangLimitMs,
+      timeoutMs: hangLimitMs,
     })
 
     expect(await startStep(m1, order('echo twice'))).toMatchObject({
@@ -141,7 +141,7 @@ describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
     }
     const end = await followStep(() => hosts.host('m1'), name(), {
       say: line => void open(line),
-      giveUpAfter: hangLimitMs,
+      giveUpAfterMs: hangLimitMs,
     })
 
     expect(end).toMatchObject({ state: 'ended', exit: 0 })

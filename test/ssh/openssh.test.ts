@@ -80,7 +80,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
       as: 'root',
       args: ["it's $HOME", 'two\nlines'],
       stdin: Buffer.from('from stdin'),
-      within: hangLimitMs,
+      timeoutMs: hangLimitMs,
     })
 
     expect(ran).toEqual({ exit: 3, stdout: "it's $HOME|two\nlines\nfrom stdin", stderr: 'complaint\n' })
@@ -92,7 +92,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
       as: 'login',
       args: ['hidden-in-args'],
       stdin: Buffer.from('hidden-in-stdin'),
-      within: hangLimitMs,
+      timeoutMs: hangLimitMs,
     })
 
     expect(stdout).toContain('sshd')
@@ -108,7 +108,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const file = join(folder.path, 'bytes')
     await writeFile(file, bytes)
 
-    const stdout = await m1.stream(`cat ${quote(file)}`, { purpose: 'a test', as: 'root', idleWithin: hangLimitMs })
+    const stdout = await m1.stream(`cat ${quote(file)}`, { purpose: 'a test', as: 'root', idleTimeoutMs: hangLimitMs })
     const hash = createHash('sha256')
     for await (const chunk of stdout) hash.update(chunk)
 
@@ -119,7 +119,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const stdout = await m1.stream('echo half; echo no space >&2; exit 4', {
       purpose: 'a test',
       as: 'root',
-      idleWithin: hangLimitMs,
+      idleTimeoutMs: hangLimitMs,
     })
 
     await expect(stdout.toArray()).rejects.toMatchObject({ name: 'ScriptFailed', exit: 4, stderr: 'no space\n' })
@@ -129,7 +129,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const ran = await m1.run(`while [ -d ${quote(folder.path)} ]; do sleep 1; done & echo done`, {
       purpose: 'a test',
       as: 'root',
-      within: hangLimitMs,
+      timeoutMs: hangLimitMs,
     })
 
     expect(ran).toMatchObject({ exit: 0, stdout: 'done\n' })
@@ -137,7 +137,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
   test('thirty scripts at once share the sessions that sshd allows', async () => {
     const ran = await Promise.all(
-      Array.from({ length: 30 }, (_, i) => m1.run(`echo ${i}`, { purpose: 'a test', as: 'root', within: 15_000 })),
+      Array.from({ length: 30 }, (_, i) => m1.run(`echo ${i}`, { purpose: 'a test', as: 'root', timeoutMs: 15_000 })),
     )
 
     expect(ran.map(({ stdout }) => stdout.trim())).toEqual(Array.from({ length: 30 }, (_, i) => String(i)))
@@ -185,7 +185,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
       path: '/x',
       headers,
       body: 'hello',
-      within: hangLimitMs,
+      timeoutMs: hangLimitMs,
     })
     expect(answer).toMatchObject({
       status: 200,
@@ -193,19 +193,19 @@ describe('on the real sshd', unless(whyNoSshd), () => {
       body: Buffer.from('got hello'),
     })
 
-    const redirect = await m1.http({ port: webPort, path: '/redirect', within: hangLimitMs })
+    const redirect = await m1.http({ port: webPort, path: '/redirect', timeoutMs: hangLimitMs })
     expect(redirect).toMatchObject({ status: 307, headers: { location: 'http://elsewhere/' } })
   })
 
   test('a port where nobody listens is told apart from a refusal', async () => {
-    await expect(m1.connect(1, { within: hangLimitMs })).rejects.toBeInstanceOf(PortClosed)
+    await expect(m1.connect(1, { timeoutMs: hangLimitMs })).rejects.toBeInstanceOf(PortClosed)
   })
 
   test('a node behind a jump host is reached through it', async () => {
     const m3 = await hosts.host('m3')
 
     expect(
-      (await m3.run('echo "$SSH_CONNECTION"', { purpose: 'a test', as: 'login', within: hangLimitMs })).stdout,
+      (await m3.run('echo "$SSH_CONNECTION"', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout,
     ).toMatch(new RegExp(` ${closed.port}\\n$`))
   })
 
@@ -213,7 +213,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     const stdout = await (await hosts.host('m4')).stream('head -c 5000000 /dev/zero', {
       purpose: 'a test',
       as: 'root',
-      idleWithin: hangLimitMs,
+      idleTimeoutMs: hangLimitMs,
     })
 
     expect(Buffer.concat(await stdout.toArray())).toEqual(Buffer.alloc(5_000_000))
@@ -256,7 +256,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
 
     const held = await reach({ ...common, identities: [locked.file] })
     expect(
-      (await (await held.host('m1')).run('echo in', { purpose: 'a test', as: 'login', within: hangLimitMs })).stdout,
+      (await (await held.host('m1')).run('echo in', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout,
     ).toBe('in\n')
     const stranger = await makeKey(own.path, 'stranger')
     const kept = await reach({ ...common, identities: [stranger.file] })
@@ -280,7 +280,7 @@ describe('on the real sshd', unless(whyNoSshd), () => {
     })
 
     const a = await configured.host('a')
-    expect((await a.run('echo here', { purpose: 'a test', as: 'login', within: hangLimitMs })).stdout).toBe('here\n')
+    expect((await a.run('echo here', { purpose: 'a test', as: 'login', timeoutMs: hangLimitMs })).stdout).toBe('here\n')
     await expect(configured.host('b')).rejects.toBeInstanceOf(NotSupported)
     await expect(configured.host('b')).rejects.toThrow(/proxycommand/i)
     await configured.close()

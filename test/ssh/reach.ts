@@ -11,7 +11,7 @@ import type { NodeToReach } from '../../src/ssh/route.ts'
 import { hangLimitMs } from '../hang-limit.ts'
 import type { KeyPair } from './keys.ts'
 
-const patientPulse: Keepalive = { connectWithin: hangLimitMs, keepaliveEvery: hangLimitMs, keepaliveMisses: 2 }
+const patientPulse: Keepalive = { connectTimeoutMs: hangLimitMs, keepaliveIntervalMs: hangLimitMs, keepaliveMisses: 2 }
 
 export interface Reach {
   readonly folder: string
@@ -26,7 +26,7 @@ export interface Reach {
   readonly pulse?: Partial<Keepalive>
   readonly sudoPassword?: Secret
   readonly config?: string
-  readonly idleAfter?: number
+  readonly closeIdleAfterMs?: number
   readonly afterLogin?: (host: Host) => Promise<void>
 }
 
@@ -41,7 +41,7 @@ export async function reach(how: Reach): Promise<Hosts> {
     nodes: how.nodes.map(({ key: _key, ...node }) => ({ host: '127.0.0.1', address: '127.0.0.1', ...node })),
     ssh: { user: how.user, identities: how.identities, knownHosts: [knownHosts], config, agent: how.agent },
     pulse: { ...patientPulse, ...how.pulse },
-    ...(how.idleAfter === undefined ? {} : { idleAfter: how.idleAfter }),
+    ...(how.closeIdleAfterMs === undefined ? {} : { closeIdleAfterMs: how.closeIdleAfterMs }),
     ...(sudoPassword ? { sudoPassword: async () => sudoPassword } : {}),
     afterLogin: how.afterLogin ?? (async () => {}),
   })

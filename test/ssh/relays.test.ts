@@ -19,7 +19,7 @@ import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'
 import { reach } from './reach.ts'
 import { type RealSshd, realSshd, whyNoSshd } from './real-sshd.ts'
 
-const within = hangLimitMs
+const timeoutMs = hangLimitMs
 const large = randomBytes(20_000_000)
 
 describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
@@ -68,7 +68,7 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
   test('what is sent comes back exactly and at once, also behind a noisy .bashrc', async () => {
     const { sshd, host } = await node('noisy', [])
     await writeFile(join(sshd.home, '.bashrc'), 'echo noise; printf "no newline"; echo Connection refused >&2\n')
-    const line = await host.connect(portOf(echo), { within })
+    const line = await host.connect(portOf(echo), { timeoutMs })
 
     for (const sent of [Buffer.from('srvr'), Buffer.from([0, 10, 255, 10]), randomBytes(3_000_000)]) {
       line.write(sent)
@@ -81,20 +81,20 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
     const { host } = await node('web', [])
     const port = portOf(web)
 
-    const posted = await host.http({ port, method: 'POST', path: '/', body: '@/etc/passwd', within })
+    const posted = await host.http({ port, method: 'POST', path: '/', body: '@/etc/passwd', timeoutMs })
     expect(posted).toMatchObject({ status: 200, body: Buffer.from('@/etc/passwd') })
-    expect(await host.http({ port, path: '/redirect', within })).toMatchObject({
+    expect(await host.http({ port, path: '/redirect', timeoutMs })).toMatchObject({
       status: 307,
       headers: { location: 'http://elsewhere/' },
     })
-    expect((await host.http({ port, path: '/large', within })).body.equals(large)).toBe(true)
+    expect((await host.http({ port, path: '/large', timeoutMs })).body.equals(large)).toBe(true)
   })
 
   test('with MaxSessions 1, scripts run beside connections that stay open', async () => {
     const { host } = await node('one-session', ['MaxSessions 1'])
 
-    const lines = await Promise.all([1, 2, 3].map(() => host.connect(portOf(echo), { within })))
-    const ran = await host.run('echo here', { purpose: 'a test', as: 'login', within })
+    const lines = await Promise.all([1, 2, 3].map(() => host.connect(portOf(echo), { timeoutMs })))
+    const ran = await host.run('echo here', { purpose: 'a test', as: 'login', timeoutMs })
 
     expect(ran.stdout).toBe('here\n')
     for (const line of lines) {
@@ -107,7 +107,7 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
   test('each connection over SSH is checked to lead to the machine that is meant', async () => {
     const checked = vi.fn(async () => {})
     const { host } = await node('checked', [], { afterLogin: checked })
-    const line = await host.connect(portOf(echo), { within })
+    const line = await host.connect(portOf(echo), { timeoutMs })
     line.destroy()
 
     expect(checked).toHaveBeenCalledTimes(2)
@@ -115,11 +115,11 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
 
   test('a port where nobody listens is told apart from one that nobody can ask', async () => {
     const { host } = await node('closed', [])
-    await expect(host.connect(1, { within })).rejects.toBeInstanceOf(PortClosed)
+    await expect(host.connect(1, { timeoutMs })).rejects.toBeInstanceOf(PortClosed)
 
     const { sshd, host: bare } = await node('without-bash', [])
     await symlink('/bin/false', join(sshd.bin, 'bash'))
-    await expect(bare.connect(portOf(echo), { within })).rejects.toBeInstanceOf(ForwardingRefused)
+    await expect(bare.connect(portOf(echo), { timeoutMs })).rejects.toBeInstanceOf(ForwardingRefused)
   })
 
   test.each([
@@ -132,7 +132,7 @@ describe('on an sshd that forwards nothing', unless(whyNoSshd), () => {
     const service = createServer(socket => served.resolve(socket.on('error', () => {})))
     await once(service.listen(0, '127.0.0.1'), 'listening')
     const port = portOf(service)
-    const line = await host.connect(port, { within })
+    const line = await host.connect(port, { timeoutMs })
     line.on('error', () => {}).resume()
     expect(await relaysTo(port)).not.toBe('')
 
@@ -149,7 +149,7 @@ async function read(line: Duplex, length: number): Promise<Buffer> {
   while (got.length < length) {
     const chunk: Buffer | null = line.read()
     if (chunk) got = Buffer.concat([got, chunk])
-    else await once(line, 'readable', { signal: AbortSignal.timeout(within) })
+    else await once(line, 'readable', { signal: AbortSignal.timeout(timeoutMs) })
   }
   return got
 }

@@ -18,8 +18,8 @@ import { slowLine } from './slow-line.ts'
 /** The rate is fixed, so each transfer takes at least 8 s: more than every limit here. A slow machine only adds to that. */
 const bytesPerSecond = 500_000
 const totalBytes = 4_000_000
-const within = 3000
-const pulse = { connectWithin: 40_000, keepaliveEvery: 2000, keepaliveMisses: 1 }
+const timeoutMs = 3000
+const pulse = { connectTimeoutMs: 40_000, keepaliveIntervalMs: 2000, keepaliveMisses: 1 }
 const names = ['m1', 'm2']
 
 describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNoSshd), way => {
@@ -70,7 +70,7 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
     const { rate, m1, m2, hosts } = await open(context)
     rate.up = bytesPerSecond
 
-    const ran = await m1.run('wc -c', { purpose: 'counting', as: 'login', stdin: Buffer.alloc(totalBytes), within })
+    const ran = await m1.run('wc -c', { purpose: 'counting', as: 'login', stdin: Buffer.alloc(totalBytes), timeoutMs })
 
     expect(Number(ran.stdout)).toBe(totalBytes)
     expect(await hosts.host('m2')).toBe(m2)
@@ -83,7 +83,7 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
     const stream = await m1.stream(`head -c ${totalBytes} /dev/zero`, {
       purpose: 'reading',
       as: 'login',
-      idleWithin: within,
+      idleTimeoutMs: timeoutMs,
     })
 
     expect(Buffer.concat(await stream.toArray()).length).toBe(totalBytes)
@@ -94,22 +94,22 @@ describe.concurrent.each(['directly', 'through a jump host'])('%s', unless(whyNo
     const { rate, m1 } = await open(context)
     rate.down = bytesPerSecond
 
-    expect((await m1.http({ port, path: '/large', within })).body.length).toBe(totalBytes)
+    expect((await m1.http({ port, path: '/large', timeoutMs })).body.length).toBe(totalBytes)
   })
 
   test('a silent service has passed its time limit, a stalled line has lost its connection', async context => {
     const { rate, m1 } = await open(context)
-    await expect(m1.http({ port, path: '/silent', within: 500 })).rejects.toBeInstanceOf(TimeLimitPassed)
+    await expect(m1.http({ port, path: '/silent', timeoutMs: 500 })).rejects.toBeInstanceOf(TimeLimitPassed)
 
     rate.up = 0
-    await expect(m1.http({ port, path: '/large', within: 500 })).rejects.toBeInstanceOf(SshConnectionLost)
+    await expect(m1.http({ port, path: '/large', timeoutMs: 500 })).rejects.toBeInstanceOf(SshConnectionLost)
   })
 
   test('a request outlasts a stall that is longer than its time limit', async context => {
     const { rate, m1 } = await open(context, { ...pulse, keepaliveMisses: 30 })
     rate.up = 0
-    setTimeout(() => Object.assign(rate, { up: 1e9 }), 2 * within)
+    setTimeout(() => Object.assign(rate, { up: 1e9 }), 2 * timeoutMs)
 
-    expect((await m1.http({ port, path: '/large', within })).status).toBe(200)
+    expect((await m1.http({ port, path: '/large', timeoutMs })).status).toBe(200)
   })
 })

@@ -14,7 +14,7 @@ import { type Reach, reach } from './reach.ts'
 import { realSshd, whyNoSshd } from './real-sshd.ts'
 
 const echo = async (host: Host, text: string, as: 'root' | 'login' = 'root') =>
-  (await host.run(`echo ${text}`, { purpose: 'a test', as, within: hangLimitMs })).stdout.trim()
+  (await host.run(`echo ${text}`, { purpose: 'a test', as, timeoutMs: hangLimitMs })).stdout.trim()
 
 async function node(maxSessions: number, more: Partial<Reach> = {}) {
   const folder = scratch()

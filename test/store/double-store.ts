@@ -8,19 +8,19 @@ import { openStore, type StoreAddress } from './open-store.ts'
 import { type S3Double, type S3DoubleOptions, startS3Double } from './s3-double/s3-double.ts'
 
 export const shortPatience: S3Patience = {
-  connectWithin: hangLimitMs,
-  idleWithin: hangLimitMs,
+  connectTimeoutMs: hangLimitMs,
+  idleTimeoutMs: hangLimitMs,
   maxSilenceMs: hangLimitMs,
-  answerWithin: hangLimitMs,
+  answerTimeoutMs: hangLimitMs,
   attempts: 4,
   firstPause: 8,
   firstPauseWhenBusy: 16,
   longestPause: 100,
-  longestRetryAfter: 1500,
+  maxRetryAfterMs: 1500,
 }
 
 /** For tests in which a server falls silent on purpose. */
-export const impatient: S3Patience = { ...shortPatience, idleWithin: 400 }
+export const impatient: S3Patience = { ...shortPatience, idleTimeoutMs: 400 }
 
 export function addressOf(
   double: S3Double,

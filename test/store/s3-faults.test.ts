@@ -100,9 +100,9 @@ describe('trying again', () => {
   test('waits as long as the server asks, up to a bound', async () => {
     const { double, store } = await doubleStore()
     await store.put('key', once(Buffer.from('x')))
-    double.inject({ fault: { name: 'slow-down', retryAfter: 1 }, on: 'GetObject', times: 1 })
+    double.inject({ fault: { name: 'slow-down', retryDelayMs: 1 }, on: 'GetObject', times: 1 })
     // Without the bound, this test would hang.
-    double.inject({ fault: { name: 'slow-down', retryAfter: 3600 }, on: 'HeadObject', times: 1 })
+    double.inject({ fault: { name: 'slow-down', retryDelayMs: 3600 }, on: 'HeadObject', times: 1 })
 
     const read = await timed(async () => gathered(await store.get('key')))
     const written = await timed(() => store.put('other', once(Buffer.from('x'))))
@@ -247,7 +247,7 @@ describe('reading', () => {
 
     const took = await timed(async () => expect(String(await collected(await store.get('key'), 20))).toBe('0123456789'))
 
-    expect(took).toBeGreaterThan(impatient.idleWithin)
+    expect(took).toBeGreaterThan(impatient.idleTimeoutMs)
   })
 
   test('refuses to go on in an object that is another one by now', async () => {

@@ -95,7 +95,7 @@ describe('on the double', () => {
 
   test('an upload has no limit for its whole time', async () => {
     const { double } = await doubleStore()
-    const { options, accessKey, secretKey } = addressOf(double, { ...shortPatience, answerWithin: 1 })
+    const { options, accessKey, secretKey } = addressOf(double, { ...shortPatience, answerTimeoutMs: 1 })
     const credentials = { accessKeyId: accessKey, secretAccessKey: new Secret(secretKey) }
     const sdk = await import('../../src/store/s3-sdk.ts')
     const client = clientFor(sdk, { ...options, credentials }, { environment: {}, warn() {} })

@@ -8,7 +8,7 @@ import { isOutage } from '../../src/survey/outage.ts'
 async function failureOf(answer: string): Promise<unknown> {
   const [ours, theirs] = duplexPair()
   theirs.once('data', () => theirs.end(answer))
-  const asked = { port: 8080, path: '/v2/apps', within: 5000 }
+  const asked = { port: 8080, path: '/v2/apps', timeoutMs: 5000 }
   const line = { troubleSince: async () => undefined, onDrop: () => () => {} }
   return exchange({ node: 'm2', address: '10.0.0.12' }, asked, ours, line).catch((error: unknown) => error)
 }

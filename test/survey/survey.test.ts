@@ -203,10 +203,10 @@ describe('agents', () => {
 
     await surveyWithAgents(world)
 
-    const large = { within: 60_000, maxBytes: 256 * 1024 * 1024 }
+    const large = { timeoutMs: 60_000, maxBytes: 256 * 1024 * 1024 }
     expect(heard.get('m1/slaves')).toMatchObject([large])
     expect(heard.get('m1/v2/apps')).toMatchObject([large])
-    expect(heard.get('m1/v2/info')?.[0]).toMatchObject({ within: 15_000 })
+    expect(heard.get('m1/v2/info')?.[0]).toMatchObject({ timeoutMs: 15_000 })
   })
 
   test('that are discovered can be reached by name from then on', async () => {

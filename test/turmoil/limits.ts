@@ -6,7 +6,7 @@ const connectWithin = 5
 const patience = 30
 
 /** A silent node holds a question up until its line drops and a new login has failed: 15 s and 5 s. */
-const silence = ((defaultKeepalive.keepaliveMisses + 1) * defaultKeepalive.keepaliveEvery) / 1000 + connectWithin
+const silence = ((defaultKeepalive.keepaliveMisses + 1) * defaultKeepalive.keepaliveIntervalMs) / 1000 + connectWithin
 
 /** Asked one after the other: login, lock on the disks, lock in ZooKeeper, who leads, what it leads, what failed and why. */
 const questions = 6

@@ -14,7 +14,7 @@ import type { World } from '../../world/world.ts'
 
 type OneApp = Pick<ActionOf<'put-app'>, 'kind' | 'id' | 'within'>
 
-const askEvery = 1_000
+const pollIntervalMs = 1_000
 
 export class DeploymentStalled extends Failed {
   override readonly name = 'DeploymentStalled'
@@ -56,7 +56,7 @@ export async function followDeployments(world: World, app: OneApp, { signal, say
     }
     if (performance.now() - begun > within * 1000)
       throw tooLong(app, underWay, [told, ...(await reasonsOf(world, underWay).catch(() => []))].join('; '))
-    await wait(askEvery, undefined, { signal })
+    await wait(pollIntervalMs, undefined, { signal })
   }
 }
 

@@ -11,7 +11,7 @@ import { quoteIfNeeded } from '../../ssh/quote.ts'
 import { leadingMarathon } from '../../survey/marathon.ts'
 import type { World } from '../../world/world.ts'
 
-const askEvery = 2_000
+const pollIntervalMs = 2_000
 
 /** Tries again while Marathon has too many deployments. It looks first each time: others work on the cluster, too. */
 export const whenItFits = <A extends { readonly do: string; readonly within: number }>(
@@ -31,7 +31,7 @@ export const whenItFits = <A extends { readonly do: string; readonly within: num
       if (performance.now() - begun > action.within * 1000) throw new Failed(`${state}. ${advice}`)
       if (state !== last) context.say(state)
       last = state
-      await wait(askEvery, undefined, { signal: context.signal })
+      await wait(pollIntervalMs, undefined, { signal: context.signal })
       const found = await does.look(action, world, context)
       if (typeof found === 'object') throw new Failed(found.unclear)
     }

@@ -4,7 +4,7 @@ import { tarEntries } from '../../formats/tar.ts'
 import { switchUserFunctions } from '../../ssh/other-user.ts'
 import { quote } from '../../ssh/quote.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { idleWithin, type OpenSource } from './source.ts'
+import { idleTimeoutMs, type OpenSource } from './source.ts'
 
 /** `$1` folder, `$2` `serve` or nothing. tar exits with 1 if a file changed while it was read. */
 const reading = `set -uf
@@ -33,7 +33,7 @@ export const bootstrapGenconf: OpenSource = async (world, { from }, signal) => {
   const { genconf, serve } = bootstrap
   const host = await world.hosts.host(from)
   const args = [genconf, serve ? 'serve' : '']
-  const stdout = await host.stream(script, { purpose: 'copying genconf', as: 'root', args, idleWithin, signal })
+  const stdout = await host.stream(script, { purpose: 'copying genconf', as: 'root', args, idleTimeoutMs, signal })
   const { plain, result } = decodeWhileCopying(stdout, readGenconfArchive)
   return { plain, content: () => ({ kind: 'bootstrap-genconf', from, path: genconf, serve, files: result() }) }
 }

@@ -18,13 +18,13 @@ import { sayEnd } from '../../world/node-script.ts'
 import { askBeforeStop } from './replicated-logs.ts'
 import { copyPrefix, type ServiceToStop, serviceToStop } from './stopped-copy.ts'
 
-/** Seconds. After this the node starts the service by itself and the copy is given up. */
-const downAtMost = 300
+/** After this the node starts the service by itself and the copy is given up. */
+const maxDowntimeSeconds = 300
 /** Seconds after which the node removes a copy that nobody fetched. */
-const keptFor = 6 * 3600
+const keepCopySeconds = 6 * 3600
 /** Milliseconds without a connection after which we stop following. The node continues. */
-const giveUpAfter = 120_000
-const askWithin = 60_000
+const giveUpAfterMs = 120_000
+const requestTimeoutMs = 60_000
 
 export const copyStopped: Does<'copy-stopped'> = {
   async look({ node, service }, world, { run, part, attempt }) {
@@ -32,7 +32,11 @@ export const copyStopped: Does<'copy-stopped'> = {
     if ((await lookAtStep(host, { run, part: partOfTry(part, attempt) })).state === 'running') return 'under-way'
     const { unit, root, copy } = await serviceToStop(world, node, service, run)
     const args = [unit, root, copy]
-    const seen = await outputOf(host, `looking at ${unit}`, lookScript, { as: 'root', args, within: askWithin })
+    const seen = await outputOf(host, `looking at ${unit}`, lookScript, {
+      as: 'root',
+      args,
+      timeoutMs: requestTimeoutMs,
+    })
     return seen.trim() === 'active copied' ? 'in-place' : 'absent'
   },
 
@@ -42,7 +46,12 @@ export const copyStopped: Does<'copy-stopped'> = {
     const stopped = await serviceToStop(world, node, service, run)
     const { unit, says } = stopped
     if (service === 'mesos-master') await askBeforeStop(world)
-    await armRestartTimer(host, { run, part: timerOf(service), script: `systemctl start ${unit}`, seconds: downAtMost })
+    await armRestartTimer(host, {
+      run,
+      part: timerOf(service),
+      script: `systemctl start ${unit}`,
+      seconds: maxDowntimeSeconds,
+    })
     const name = { run, part: partOfTry(part, attempt) }
     await startStep(host, { ...name, script: nodeScript(service, stopped), token })
     const unreachable = (why: string) => say(`lost the connection to ${node}, which continues on its own: ${why}`)
@@ -52,7 +61,7 @@ export const copyStopped: Does<'copy-stopped'> = {
       if (seconds === undefined) say(line)
       else down = seconds
     }
-    const ended = await followStep(reach, name, { say: hear, signal, unreachable, giveUpAfter })
+    const ended = await followStep(reach, name, { say: hear, signal, unreachable, giveUpAfterMs })
     if (ended.state === 'ended' && ended.exit === 0) return `${says} on ${node} was stopped for ${down} s`
     const said = ended.tail.length > 0 ? `: ${ended.tail.slice(-3).join(' / ')}` : ''
     throw new Failed(`${sayEnd(`copy on ${node}`, ended)}${said}`)
@@ -68,7 +77,7 @@ export const startAgain: Does<'start-again'> = {
     const host = await world.hosts.host(node)
     const { unit, says } = await serviceToStop(world, node, service, run)
     for (const { part, attempt } of mustEndFirst) await endStep(host, { run, part: partOfTry(part, attempt) })
-    await outputOf(host, `starting ${unit}`, startScript, { as: 'root', args: [unit], within: askWithin * 2 })
+    await outputOf(host, `starting ${unit}`, startScript, { as: 'root', args: [unit], timeoutMs: requestTimeoutMs * 2 })
     const timer = await disarmRestartTimer(host, { run, part: timerOf(service) })
     return `${says} runs on ${node}${timer === 'fired' ? "; the node's own timer had started it" : ''}`
   },
@@ -87,7 +96,11 @@ echo "$state \${copied-}"`
 async function endStep(host: Host, name: { readonly run: string; readonly part: string }): Promise<void> {
   if ((await lookAtStep(host, name)).state !== 'running') return
   const { unit } = stepPaths(name)
-  await outputOf(host, `ending ${unit}`, 'systemctl stop "$1.service"', { as: 'root', args: [unit], within: askWithin })
+  await outputOf(host, `ending ${unit}`, 'systemctl stop "$1.service"', {
+    as: 'root',
+    args: [unit],
+    timeoutMs: requestTimeoutMs,
+  })
 }
 
 /** $1 unit. */
@@ -103,7 +116,7 @@ function nodeScript(service: StoppedService, { unit, root, copy: folder }: Servi
   const copy =
     service === 'zookeeper'
       ? `sh -c ${quote(zookeeperCopyScript)} hot-copy ${quote(root)} keep ${quote(folder)}`
-      : `sh -c ${quote(logCopyScript({ root, within: downAtMost, keep: folder }))}`
+      : `sh -c ${quote(logCopyScript({ root, timeoutSeconds: maxDowntimeSeconds, keep: folder }))}`
   return `set -u
 ${switchUserFunctions}
 unit=${unit} folder=${quote(folder)}
@@ -117,13 +130,13 @@ if [ $code = 0 ]; then
   isDown || { echo "$unit does not stay stopped"; code=20; }
 fi
 if [ $code = 0 ]; then
-  timeout -k 5 ${downAtMost} $as ${copy} || code=$?
+  timeout -k 5 ${maxDowntimeSeconds} $as ${copy} || code=$?
   isDown || { echo "$unit was started by somebody else while its files were copied"; code=21; }
 fi
 systemctl start "$unit" || { echo "$unit does not start"; [ $code != 0 ] || code=22; }
 echo "down for $(($(date +%s) - began)) s"
 [ $code = 0 ] || $as rm -rf -- "$folder"
-systemd-run --on-active=${keptFor} --unit="dcosctl-forget-${service}-$$" $as rm -rf -- "$folder" >/dev/null 2>&1 || :
+systemd-run --on-active=${keepCopySeconds} --unit="dcosctl-forget-${service}-$$" $as rm -rf -- "$folder" >/dev/null 2>&1 || :
 exit $code
 `
 }

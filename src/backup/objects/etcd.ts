@@ -55,7 +55,7 @@ export const etcd: OpenSource = async (world, { from }, signal) => {
   const stdout = await host.stream(script, {
     purpose: 'backing up etcd',
     as: 'root',
-    idleWithin: exportIdleTimeoutMs,
+    idleTimeoutMs: exportIdleTimeoutMs,
     signal,
   })
   const { plain, result } = decodeWhileCopying(stdout, readEtcdBackup)

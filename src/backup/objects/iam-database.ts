@@ -21,7 +21,7 @@ export const iamDatabase: OpenSource = async (world, { from }, signal) => {
   const stdout = await host.stream(script, {
     purpose: 'dumping the IAM database',
     as: 'root',
-    idleWithin: exportIdleTimeoutMs,
+    idleTimeoutMs: exportIdleTimeoutMs,
     signal,
   })
   const { plain, result } = decodeWhileCopying(stdout, readSqlDump)

@@ -4,7 +4,7 @@ import { memberHost } from '../../survey/ensemble.ts'
 import { memberNamed } from '../../world/kind.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { readNodeFiles } from './node-files.ts'
-import { idleWithin, type OpenSource } from './source.ts'
+import { idleTimeoutMs, type OpenSource } from './source.ts'
 
 /** What zkEnv.sh, Debian's init script and the loggers read beside zoo.cfg. */
 const besideConfig = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.properties', 'logback.xml']
@@ -33,7 +33,7 @@ export const memberFiles: OpenSource = async (world, { from }, signal) => {
   ].flat()
   const host = await world.hosts.host(from)
   const { plain, result } = decodeWhileCopying(
-    await host.stream(script, { purpose: 'copying its settings', as: { user }, args, idleWithin, signal }),
+    await host.stream(script, { purpose: 'copying its settings', as: { user }, args, idleTimeoutMs, signal }),
     readNodeFiles,
   )
   return { plain, content: () => ({ kind: 'node-files', from, files: result().files }) }

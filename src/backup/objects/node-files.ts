@@ -8,7 +8,7 @@ import { switchUserFunctions } from '../../ssh/other-user.ts'
 import { nodeBase } from '../../ssh/step-name.ts'
 import { collected } from '../../store/bytes.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
-import { idleWithin, type OpenSource } from './source.ts'
+import { idleTimeoutMs, type OpenSource } from './source.ts'
 
 /** Bytes. Root briefly holds files that others can write to on its own disk. */
 const largestTheirs = 64 * 1024 * 1024
@@ -71,7 +71,7 @@ ${shipping}`
 
 export const nodeFiles: OpenSource = async (world, { from }, signal) => {
   const host = await world.hosts.host(from)
-  const stdout = await host.stream(script, { purpose: 'copying its settings', as: 'root', idleWithin, signal })
+  const stdout = await host.stream(script, { purpose: 'copying its settings', as: 'root', idleTimeoutMs, signal })
   const { plain, result } = decodeWhileCopying(stdout, async copy => {
     const { files, clusterId, version } = await readNodeFiles(copy)
     if (clusterId === world.file.cluster.id) return version === undefined ? { files } : { files, version }

@@ -5,7 +5,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { mesosDataOn } from '../../survey/mesos-data.ts'
 import { masterNames, type World } from '../../world/world.ts'
 import { type LeadersRegistry, leadersRegistry, newestLogs } from './newest-logs.ts'
-import { idleWithin, type OpenSource } from './source.ts'
+import { idleTimeoutMs, type OpenSource } from './source.ts'
 import { stoppedCopy } from './stopped-copy.ts'
 
 const withinSeconds = 600
@@ -33,7 +33,7 @@ export const replicatedLogsStopped: OpenSource = async (world, { from }, signal,
 async function hotCopy(world: World, node: NodeName, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
   const host = await world.hosts.host(node)
   const data = await mesosDataOn(world, node)
-  const script = logCopyScript({ root: data.root, within: withinSeconds })
-  const stdout = await host.stream(script, { purpose: 'copying the replicated logs', as: data, idleWithin, signal })
+  const script = logCopyScript({ root: data.root, timeoutSeconds: withinSeconds })
+  const stdout = await host.stream(script, { purpose: 'copying the replicated logs', as: data, idleTimeoutMs, signal })
   return stdout
 }

@@ -17,7 +17,7 @@ export interface Source {
 export type OpenSource = (world: World, object: PlannedObject, signal: AbortSignal, run: string) => Promise<Source>
 
 /** Milliseconds without a byte after which a stream from a node is given up. */
-export const idleWithin = 60_000
+export const idleTimeoutMs = 60_000
 
 /** The limit on the node for a program of DC/OS that exports a database. */
 export const exportTimeoutSeconds = 60

@@ -7,7 +7,7 @@ import type { NodeName } from '../../plan/types.ts'
 import type { ServiceData } from '../../ssh/other-user.ts'
 import { mesosDataOn } from '../../survey/mesos-data.ts'
 import type { World } from '../../world/world.ts'
-import { idleWithin } from './source.ts'
+import { idleTimeoutMs } from './source.ts'
 
 /** Hard links need the same disk, so copies stay beside the data. */
 const stoppedServices: { readonly [S in StoppedService]: ServiceData & { readonly says: string } } = {
@@ -45,7 +45,7 @@ export async function stoppedCopy(
   const host = await world.hosts.host(node)
   const script = service === 'zookeeper' ? keptZookeeperScript : keptLogsScript
   const data = await serviceToStop(world, node, service, run)
-  const options = { purpose: 'reading the stopped copy', as: data, args: [data.copy], idleWithin, signal }
+  const options = { purpose: 'reading the stopped copy', as: data, args: [data.copy], idleTimeoutMs, signal }
   const stdout = await host.stream(script, options)
   return stdout
 }

@@ -152,14 +152,14 @@ function read(
   return { from, plain, content: result }
 }
 
-const committedWithin = 10_000
+const commitTimeoutMs = 10_000
 
 /**
  * The end of one server's log may hold proposals that a new leader takes back. Once the server
  * itself reports this zxid in the same epoch, it was committed.
  */
 async function committed(world: World, node: NodeName, exactAt: bigint): Promise<void> {
-  const until = performance.now() + committedWithin
+  const until = performance.now() + commitTimeoutMs
   for (;;) {
     const { zxid } = await serverState(world, node)
     if (zxid >> 32n !== exactAt >> 32n) {

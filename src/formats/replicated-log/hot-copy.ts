@@ -5,7 +5,7 @@ export interface HotCopyOptions {
   /** Absolute; contains `replicated_log` and `overlay_replicated_log`. */
   readonly root: string
   /** Seconds until a stalled transfer is given up. Its links keep deleted tables on the disk. */
-  readonly within: number
+  readonly timeoutSeconds: number
   /**
    * A folder on the same disk for the copy, on a stopped master. Links are enough there: LevelDB
    * never writes to an old table, log or manifest (google/leveldb DBImpl::Recover).
@@ -16,13 +16,14 @@ export interface HotCopyOptions {
 /**
  * For `sh`, run by the owner of the files; needs the GNU tools of EL7. Changes no file of Mesos.
  * The tar stream on stdout is complete only after exit 0; verify it with `decodeLogArchive`.
- * @throws RangeError if `root` is not absolute or `within` is not a positive number of seconds
+ * @throws RangeError if `root` is not absolute or `timeoutSeconds` is not positive
  */
-export function logCopyScript({ root, within, keep }: HotCopyOptions): string {
+export function logCopyScript({ root, timeoutSeconds, keep }: HotCopyOptions): string {
   if (!root.startsWith('/')) throw new RangeError(`the folder of the replicated logs must be absolute, not "${root}"`)
-  if (!Number.isInteger(within) || within < 1) throw new RangeError(`${within} is no number of seconds to wait`)
+  if (!Number.isInteger(timeoutSeconds) || timeoutSeconds < 1)
+    throw new RangeError(`${timeoutSeconds} is no number of seconds to wait`)
   const kept = keep === undefined ? '' : `keep=${quoted(keep)}\n`
-  return `root=${quoted(root)}\nwithin=${within}\n${kept}${hotCopyText}`
+  return `root=${quoted(root)}\nwithin=${timeoutSeconds}\n${kept}${hotCopyText}`
 }
 
 /** `sh -c SCRIPT kept FOLDER` prints the copy that `keep` left there as a tar stream. */

@@ -89,7 +89,7 @@ const frozen: CauseRow = {
 }
 
 /** Seconds; our own limit. `check --all` finds what is less. */
-const clockLimit = 10
+const maxClockOffsetSeconds = 10
 
 const clock: CauseRow = {
   id: 'clock',
@@ -104,7 +104,7 @@ const clock: CauseRow = {
     return nodes.flatMap(({ node, ahead, units }): Found[] => {
       const off = ahead && middle ? Math.max(ahead[0] - middle[1], middle[0] - ahead[1]) : 0
       const stops = units.some(({ service, log }) => service === 'zookeeper' && saysClockIsOff(log))
-      if (!stops && off < clockLimit) return []
+      if (!stops && off < maxClockOffsetSeconds) return []
       const how = stops ? 'is not synchronized, so ZooKeeper does not start there' : `is ${Math.round(off)} s off`
       const next = [`let it synchronize:  ${asRootOn([node], 'timedatectl set-ntp true')}`]
       return [

@@ -19,7 +19,7 @@ export async function lookAtNode(world: World, node: NodeName): Promise<LookedAt
   const found = readNodeEvidence(
     await askAsRoot(world, node, nodeEvidenceScript, {
       purpose: 'looking for causes',
-      within: 30_000,
+      timeoutMs: 30_000,
       maxBytes: 512 * 1024,
     }),
   )

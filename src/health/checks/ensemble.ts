@@ -42,7 +42,7 @@ const ofHosts = ofEach(({ memberHosts }) => memberHosts())
 const ofServers = ofEach(({ servers }) => servers())
 
 /** A follower under load is always a moment behind. */
-const catchesUpWithin = 3
+const catchUpTimeoutSeconds = 3
 /** Bytes by which a log grows at once (preAllocSize). */
 const logBlock = 64 * 1024 * 1024
 const findLarge = 'see what is large:  dcosctl inspect zookeeper latest --stats'
@@ -81,7 +81,7 @@ export const ensembleChecks: readonly HealthCheck[] = [
     async ask({ world, masters, servers }) {
       const serving = (await servers()).flatMap(answer => ('value' in answer ? [answer.node] : []))
       const members = await pollUntil(
-        catchesUpWithin,
+        catchUpTimeoutSeconds,
         () => zookeeperMembers(world, serving),
         all => all.every(({ stands }) => stands !== 'behind'),
       )

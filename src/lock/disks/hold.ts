@@ -6,10 +6,10 @@ import { changeDisks, type Disks, type Masters, refreshClaims } from './look.ts'
 import { withText } from './majority.ts'
 
 /** Milliseconds between refreshes. */
-const refreshEvery = 15_000
+const refreshIntervalMs = 15_000
 /** Milliseconds to keep asking for a majority: a master may be restarting. */
-const askWithin = 60_000
-const askEvery = 1_000
+const requestTimeoutMs = 60_000
+const pollIntervalMs = 1_000
 
 export interface DiskHoldOptions {
   readonly world: Masters
@@ -67,7 +67,7 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
       .finally(() => {
         refreshing = false
       })
-  }, refreshEvery)
+  }, refreshIntervalMs)
   ticker.unref()
   function stop(): void {
     clearInterval(ticker)
@@ -79,7 +79,7 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
       token,
       lost: lost.signal,
       async assertHeld() {
-        const until = performance.now() + askWithin
+        const until = performance.now() + requestTimeoutMs
         for (;;) {
           const disks = await refreshClaims(world, text)
           if (isOurs(disks)) return copyToOthers(disks)
@@ -87,7 +87,7 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
             const why = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
             throw new LockLost(`a majority of the masters can't be reached to check it: ${why}`, run)
           }
-          await pause(askEvery)
+          await pause(pollIntervalMs)
         }
       },
     },

@@ -8,7 +8,7 @@ import { masterNames, type World } from '../../world/world.ts'
 import { type DiskClaimNode, readDiskClaim } from './format.ts'
 import { changeClaimScript, readClaimScript, refreshClaimScript } from './scripts.ts'
 
-const within = 30_000
+const timeoutMs = 30_000
 
 export type Masters = Pick<World, 'hosts' | 'file'>
 
@@ -86,7 +86,11 @@ async function onDisks(
 
 async function ask({ hosts }: Masters, master: NodeName, script: string, args: readonly string[]): Promise<string> {
   const host = await hosts.host(master)
-  const said = await outputOf(host, 'asking for the claim', script, { as: 'root', args: [nodeBase, ...args], within })
+  const said = await outputOf(host, 'asking for the claim', script, {
+    as: 'root',
+    args: [nodeBase, ...args],
+    timeoutMs,
+  })
   if (said.endsWith('end=look\n')) return said
   throw new StrangeAnswer(master, { what: `the answer of ${master} about the claim on its disk was cut short` })
 }

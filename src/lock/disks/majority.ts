@@ -2,7 +2,7 @@
 import type { Disk, Disks, FoundClaim } from './look.ts'
 
 /** Seconds without a refresh (every 15 s) after which a claim that can't be resumed is void. */
-const deadAfter = 60
+const deadAfterSeconds = 60
 
 export interface OnDisk extends FoundClaim {
   readonly master: string
@@ -16,13 +16,13 @@ export function claimsOn({ asked }: Disks): readonly OnDisk[] {
 
 function isDead({ node, age }: FoundClaim, released: ReadonlySet<string>): boolean {
   if (released.has(node.run)) return true
-  return age > deadAfter && (node.kind === 'reading' || node.state === 'taking')
+  return age > deadAfterSeconds && (node.kind === 'reading' || node.state === 'taking')
 }
 
 /** Claims that had a majority at some time. Losing a disk since does not change that. */
 export const heldOn = (disks: Disks): readonly OnDisk[] => claimsOn(disks).filter(({ node }) => node.state !== 'taking')
 
-export const isDriven = ({ node, age }: FoundClaim): boolean => node.state === 'running' && age <= deadAfter
+export const isDriven = ({ node, age }: FoundClaim): boolean => node.state === 'running' && age <= deadAfterSeconds
 
 export const tokensOn = ({ asked }: Disks): number =>
   Math.max(0, ...asked.flatMap(({ token, claim }) => [token, claim?.node.token ?? 0]))

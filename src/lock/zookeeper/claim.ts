@@ -42,11 +42,11 @@ export async function takeClaim(
 /**
  * Resumes a run of this workstation after a pause or a crash: at once with its old session, or
  * when that has expired. @throws NoClaim, or Claimed if another run, workstation or process has it
- * @param ghostWithin milliseconds to wait for the old session
+ * @param oldSessionTimeoutMs milliseconds to wait for the old session
  */
-export async function resumeClaim(driving: ClaimOptions & { readonly ghostWithin: number }): Promise<Claim> {
-  const { session, clock, run, who, ghostWithin } = driving
-  const until = clock.monotonic() + ghostWithin
+export async function resumeClaim(driving: ClaimOptions & { readonly oldSessionTimeoutMs: number }): Promise<Claim> {
+  const { session, clock, run, who, oldSessionTimeoutMs } = driving
+  const until = clock.monotonic() + oldSessionTimeoutMs
   await createZnodes(session)
   return becomeDriver(driving, ({ claim, holder }) => {
     if (!claim) throw new NoClaim(run)
@@ -82,7 +82,7 @@ export async function adoptClaim(driving: ClaimOptions): Promise<Claim> {
 }
 
 /** Milliseconds between two attempts while an old session expires. */
-const retryEvery = 100
+const retryIntervalMs = 100
 
 /** Becomes the driver of the claim that `admit` returns; asks again if somebody was faster. */
 async function becomeDriver(driving: ClaimOptions, admit: (seen: LockState) => ClaimNode | 'wait'): Promise<Claim> {
@@ -92,7 +92,7 @@ async function becomeDriver(driving: ClaimOptions, admit: (seen: LockState) => C
     const seen = await readLockState(session)
     const admitted = admit(seen)
     if (admitted === 'wait') {
-      await pause(retryEvery)
+      await pause(retryIntervalMs)
       continue
     }
     const node: ClaimNode = { ...admitted, who: driving.who, state: 'running', token: counter.token + 1 }

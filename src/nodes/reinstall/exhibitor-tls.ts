@@ -57,7 +57,7 @@ export const restoreExhibitorTls: Does<'restore-exhibitor-tls'> = {
     const run = (script: string) =>
       askAsRoot(world, node, `set -e; umask 022\n${script}`, {
         purpose: "installing Exhibitor's certificates",
-        within: 60_000,
+        timeoutMs: 60_000,
       })
     await run(`${rootFolderFunctions}rootsFolder ${staging}`)
     const host = await world.hosts.host(node)

@@ -11,6 +11,6 @@ export const inventoryOf = async (world: World, name: NodeName): Promise<Invento
   name,
   ...(await askNode(world, name)),
   ...readInventory(
-    await askAsRoot(world, name, inventoryScript, { purpose: 'listing what is installed', within: 30_000 }),
+    await askAsRoot(world, name, inventoryScript, { purpose: 'listing what is installed', timeoutMs: 30_000 }),
   ),
 })

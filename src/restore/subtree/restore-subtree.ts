@@ -51,12 +51,12 @@ export async function fenceOf(pipe: BatchClient, token: number): Promise<Fence> 
 }
 
 /** Milliseconds between two lines of progress. */
-const sayEvery = 3_000
+const progressIntervalMs = 3_000
 
 function reportProgress(say: StepContext['say']): (done: number, of: number) => void {
   let last = performance.now()
   return (done, of) => {
-    if (performance.now() - last < sayEvery) return
+    if (performance.now() - last < progressIntervalMs) return
     last = performance.now()
     say(`${done} of ${of} changes done`)
   }

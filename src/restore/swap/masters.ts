@@ -11,8 +11,8 @@ import type { World } from '../../world/world.ts'
 import { stateFolderOf, swapFolderOf, swapTargetOn } from './places.ts'
 import { fencedMessage, settledStateScript, settleScript, stateScript } from './scripts.ts'
 
-/** Milliseconds. systemd kills a service after 90 s, and another script may have to end first. */
-const within = 310_000
+/** systemd kills a service after 90 s, and another script may have to end first. */
+const timeoutMs = 310_000
 
 export interface SwapState {
   /** Empty without a complete image. */
@@ -61,7 +61,7 @@ export async function runOnMaster(
     purpose: 'restoring its data',
     as: 'root',
     args,
-    within,
+    timeoutMs,
   })
   if (exit === 0) return stdout
   if (stderr.includes(fencedMessage)) throw new Fenced(node, { what: `${node}: ${endOfOutput(stderr)}` })
@@ -90,7 +90,7 @@ export async function failuresOn(
 async function stateOf(world: World, node: NodeName, what: ReplacedData, run: string): Promise<SwapState> {
   const host = await world.hosts.host(node)
   const args = await targetArgs(world, node, what, run)
-  return parseState(await outputOf(host, 'looking at its data', stateScript, { as: 'root', args, within: 30_000 }))
+  return parseState(await outputOf(host, 'looking at its data', stateScript, { as: 'root', args, timeoutMs: 30_000 }))
 }
 
 /**

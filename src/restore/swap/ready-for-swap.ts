@@ -43,7 +43,7 @@ async function troubleOn(
       purpose: 'checking it for a restore',
       as: 'root',
       args: [root, unit],
-      within: 15_000,
+      timeoutMs: 15_000,
     })
     if (ended.exit !== 0) return failureOf(ended)
     return Number(stdout) >= room ? undefined : `only ${Number(stdout)} KiB free in ${root}`

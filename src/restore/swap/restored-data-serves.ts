@@ -44,7 +44,7 @@ async function epochOn(world: World, node: string, what: ReplacedData, image: st
     purpose: 'reading the restored epoch',
     as: 'root',
     args: [nodeBase, image, what],
-    within: 15_000,
+    timeoutMs: 15_000,
   })
   return stdout.trim().split('\n').at(-1) || undefined
 }

@@ -19,7 +19,7 @@ import { armTimer } from './stop-for-swap.ts'
 const tries = 3
 
 /** Seconds between preparing a master and its mark. Its timer fires later. */
-const longestPrepared = 30
+const maxPreparedSeconds = 30
 
 export const swapData: Does<'swap-data'> = {
   async look({ what, masters }, world, { run }) {
@@ -49,7 +49,7 @@ export const swapData: Does<'swap-data'> = {
 }
 
 const preparedFor = ({ backAfter }: ActionOf<'swap-data'>): number =>
-  Math.min(longestPrepared, Math.floor(backAfter / 2))
+  Math.min(maxPreparedSeconds, Math.floor(backAfter / 2))
 
 async function ready(
   { what, backAfter }: ActionOf<'swap-data'>,

@@ -49,7 +49,7 @@ async function epochOn(world: World, node: NodeName): Promise<bigint> {
     purpose: 'reading its epochs',
     as: server,
     args,
-    within: 30_000,
+    timeoutMs: 30_000,
   })
   if (exit !== 0 || !/^\d+\n$/.test(stdout))
     throw new ScriptFailed(node, exit, stderr || stdout, 'reading its epochs', failedProgram)

@@ -33,7 +33,7 @@ async function obstacleOn(world: World, node: NodeName, room: number): Promise<s
     return 'its `start` in the cluster file must stay in the foreground: use start-foreground, and no -daemon'
   const host = await world.hosts.host(node)
   const passes = async (script: string, argument = '') =>
-    (await host.run(script, { purpose: 'checking it for a restore', as: 'root', args: [argument], within: 15_000 }))
+    (await host.run(script, { purpose: 'checking it for a restore', as: 'root', args: [argument], timeoutMs: 15_000 }))
       .exit === 0
   const [{ process }, { disks, badFolder }] = await Promise.all([memberHost(world, node), upkeepOf(host, member)])
   if (badFolder !== undefined) return badFolder

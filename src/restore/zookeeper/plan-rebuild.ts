@@ -89,11 +89,11 @@ async function describeDifference(
 }
 
 /** Seconds that a follower has to catch up before it counts as behind. */
-const catchesUpWithin = 3
+const catchUpTimeoutSeconds = 3
 
 const settledMembers = (world: World): Promise<readonly Member[]> =>
   pollUntil(
-    catchesUpWithin,
+    catchUpTimeoutSeconds,
     () => zookeeperMembers(world, masterNames(world)),
     members => members.every(({ stands }) => stands !== 'behind'),
   )

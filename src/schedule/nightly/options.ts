@@ -15,8 +15,8 @@ export interface NightFlags {
 /** @throws DcosctlError USAGE */
 export function whenBusy(flags: NightFlags): WhenBusy {
   const wait = flags['wait-if-busy']
-  if (wait !== undefined) return { is: 'skip', within: durationOf('wait-if-busy', wait) }
-  return flags['skip-if-busy'] ? { is: 'skip', within: 0 } : { is: 'refuse' }
+  if (wait !== undefined) return { is: 'skip', timeoutSeconds: durationOf('wait-if-busy', wait) }
+  return flags['skip-if-busy'] ? { is: 'skip', timeoutSeconds: 0 } : { is: 'refuse' }
 }
 
 /** Seconds. @throws DcosctlError USAGE */

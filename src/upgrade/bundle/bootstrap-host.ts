@@ -17,7 +17,7 @@ export interface Bundle {
 
 /** The time is for reading an installer of more than a gigabyte. @throws as `askAsRoot` */
 export const askBootstrap = (world: World, script: string, ...args: readonly string[]): Promise<string> =>
-  askAsRoot(world, bootstrapName, script, { purpose: 'working on the install bundle', args, within: 180_000 })
+  askAsRoot(world, bootstrapName, script, { purpose: 'working on the install bundle', args, timeoutMs: 180_000 })
 
 /** @throws DcosctlError USAGE */
 export function genconfOf({ file }: World): string {

@@ -26,7 +26,7 @@ export async function compareDetectScripts(
   }))
   const scripts = all.filter(({ source, file }) => source.startsWith('genconf/') && hostPath.safeParse(file).success)
   const hashOn = async (node: NodeName, args: readonly string[]) => {
-    const options = { purpose: 'comparing ip-detect and its like', args, within: 30_000 }
+    const options = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
     const { value } = readSaid(await askAsRoot(world, node, hashScriptsScript, options))
     return args.map((_, at) => value(String(at)))
   }

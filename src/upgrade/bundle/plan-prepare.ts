@@ -50,7 +50,7 @@ export async function planPrepare(world: World, flags: PrepareFlags, by: string)
 
   const { variant, installerSha256, config } = await surveyBootstrap(world, genconf, installer)
   const askMaster = (script: string) =>
-    askAsRoot(world, master.name, script, { purpose: 'reading its installation', within: 30_000 })
+    askAsRoot(world, master.name, script, { purpose: 'reading its installation', timeoutMs: 30_000 })
   const installed = variantIn(await askMaster(`cat /${versionFile}`))
   if (installed && variant && installed !== variant)
     throw refused(`${installer} installs ${variant} DC/OS, but ${cluster.name} runs ${installed} DC/OS.`)

@@ -33,7 +33,7 @@ export const keepConfig: Does<'keep-config'> = {
   async perform({ master, genconf, name }, world) {
     const text = await askAsRoot(world, master, runningConfigScript, {
       purpose: 'reading its configuration',
-      within: 30_000,
+      timeoutMs: 30_000,
     })
     await askBootstrap(world, foreignScript, genconf, genconf)
     const host = await world.hosts.host(bootstrapName)

@@ -42,7 +42,7 @@ interface Asked {
 const firstOnes = 20
 /** Enough requests at a time to keep the server busy, and a limit on the data that we hold. */
 const underWay = { requests: 256, bytes: 4 * 1024 * 1024 }
-/** Milliseconds. The server grants 60 s, and has a third of our limit for the handshake. */
+/** The server grants 60 s, and has a third of our limit for the handshake. */
 const sessionMs = 90_000
 
 /**

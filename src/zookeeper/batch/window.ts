@@ -7,7 +7,7 @@
 const largest = 512
 const smallest = 64
 /** In ms above the quickest answer. Our own requests alone don't take that long. */
-const queueing = 60
+const maxQueueingMs = 60
 
 export class Window {
   size = largest / 2
@@ -17,7 +17,7 @@ export class Window {
   /** Both in ms. */
   answered(took: number, now: number): void {
     if (took < this.#quickest) this.#quickest = took
-    if (took > this.#quickest * 4 + queueing) {
+    if (took > this.#quickest * 4 + maxQueueingMs) {
       // Active requests were sent before the last halving, so halve only once per round.
       if (now - this.#halvedAt < took) return
       this.#halvedAt = now

@@ -47,7 +47,7 @@ const silence = 1 / 3
 /** Time for one server, so that a frozen one leaves time for the others. */
 const handshake = 1 / 6
 /** In ms, between two rounds through all servers. */
-const breath = 100
+const reconnectDelayMs = 100
 
 export class Connection {
   readonly lines: LineClient
@@ -241,7 +241,7 @@ export class Connection {
       // Servers that are down are tried ten times a second.
       const isNews = this.#candidates.putLast(server, because(failure))
       if (isNews && !this.#end) logFailedAttempt(server, 'opening a session', startedAt, failure)
-      if (this.#candidates.exhausted) await this.#until(() => false, breath)
+      if (this.#candidates.exhausted) await this.#until(() => false, reconnectDelayMs)
     }
     this.#searching = false
   }

@@ -8,7 +8,7 @@ import { formatForLog, logOperation } from '../../output/debug-log.ts'
 export interface Server {
   readonly name: string
   /** Opens a new connection to the server's client port. */
-  connect(within: number): Promise<Duplex>
+  connect(timeoutMs: number): Promise<Duplex>
 }
 
 /** The servers in the order to try, and why each failed last. */

@@ -126,10 +126,10 @@ export class Session {
     return this.#change(`delete ${path}`, (client, answer) => client.remove(path, version, into(answer)))
   }
 
-  /** All or nothing, `within` milliseconds. @throws the error of the first change that failed */
-  multi(changes: readonly MultiOp[], within?: number): Promise<void> {
+  /** All or nothing. @throws the error of the first change that failed */
+  multi(changes: readonly MultiOp[], timeoutMs?: number): Promise<void> {
     const each = `multi (${changes.map(change => `${Object.keys(change)[0]} ${pathOf(change)}`).join(', ')})`
-    return this.#change(each, commit(changes), within)
+    return this.#change(each, commit(changes), timeoutMs)
   }
 
   /**
@@ -175,8 +175,8 @@ export class Session {
     }
   }
 
-  #change<T>(what: string, send: Request<T>['send'], within = this.#patience): Promise<T> {
-    return this.#connection.ask({ what, commits: true, send }, within)
+  #change<T>(what: string, send: Request<T>['send'], timeoutMs = this.#patience): Promise<T> {
+    return this.#connection.ask({ what, commits: true, send }, timeoutMs)
   }
 
   get #patience(): number {

@@ -30,7 +30,7 @@ export const prefix = '.dcosctl-replicated-log'
 
 /** Starts a copy whose output nobody reads yet. `within`: seconds. */
 export function start(root: string, within = 60) {
-  return begin(logCopyScript({ root, within }))
+  return begin(logCopyScript({ root, timeoutSeconds: within }))
 }
 
 /** Runs a script as ssh would hand it over, on stdin. */
@@ -50,7 +50,7 @@ export async function ended(shell: ChildProcess): Promise<number | null> {
 }
 
 export async function copy(root: string): Promise<{ code: number | null; tar: Buffer; said: string }> {
-  const shell = begin(logCopyScript({ root, within: 60 }))
+  const shell = begin(logCopyScript({ root, timeoutSeconds: 60 }))
   const [tar, said, code] = await Promise.all([buffer(shell.stdout), text(shell.stderr), ended(shell)])
   return { code, tar, said }
 }

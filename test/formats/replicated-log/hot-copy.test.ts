@@ -134,6 +134,6 @@ test('a folder with a quote in its name is copied', async () => {
 })
 
 test('a relative folder or a limit that is none is refused before anything runs', () => {
-  expect(() => logCopyScript({ root: 'here', within: 60 })).toThrow(RangeError)
-  expect(() => logCopyScript({ root: '/', within: 0 })).toThrow(RangeError)
+  expect(() => logCopyScript({ root: 'here', timeoutSeconds: 60 })).toThrow(RangeError)
+  expect(() => logCopyScript({ root: '/', timeoutSeconds: 0 })).toThrow(RangeError)
 })

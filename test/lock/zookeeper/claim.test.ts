@@ -45,8 +45,8 @@ async function open(more: Partial<SessionOptions> = {}): Promise<Session> {
 
 const take = (session: Session, run: string, who = ana): Promise<Claim> =>
   takeClaim({ session, clock, run, runbook: 'upgrade', cluster: 'c-1', who, now })
-const resume = (session: Session, run: string, who = ana, ghostWithin = 0): Promise<Claim> =>
-  resumeClaim({ session, clock, run, who, now, ghostWithin })
+const resume = (session: Session, run: string, who = ana, oldSessionTimeoutMs = 0): Promise<Claim> =>
+  resumeClaim({ session, clock, run, who, now, oldSessionTimeoutMs })
 const adopt = (session: Session, run: string, who = ben): Promise<Claim> =>
   adoptClaim({ session, clock, run, who, now })
 const read = (session: Session, run: string, who = ben) =>

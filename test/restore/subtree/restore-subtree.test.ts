@@ -59,7 +59,7 @@ describe(name, unless(why), () => {
       hosts: {
         host: async node => ({
           ...fake.node(node).host,
-          connect: async (_port, { within }) => server.member.connect(within),
+          connect: async (_port, { timeoutMs }) => server.member.connect(timeoutMs),
         }),
         close: async () => {},
       },

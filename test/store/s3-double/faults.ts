@@ -3,7 +3,7 @@ import type { Operation } from './route.ts'
 
 export type Fault =
   /** 503 SlowDown, nothing done; `retryAfter` in seconds. */
-  | { readonly name: 'slow-down'; readonly retryAfter?: number }
+  | { readonly name: 'slow-down'; readonly retryDelayMs?: number }
   /** 500 InternalError, nothing done. */
   | { readonly name: 'internal-error' }
   /** 400 ExpiredToken, nothing done. */

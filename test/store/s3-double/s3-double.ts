@@ -171,7 +171,7 @@ async function answerTo(
 function refuseByFault(fault: Fault | undefined): void {
   switch (fault?.name) {
     case 'slow-down':
-      throw new SlowDown(fault.retryAfter)
+      throw new SlowDown(fault.retryDelayMs)
     case 'internal-error':
       throw new Refusal(500, 'InternalError', 'We encountered an internal error. Please try again.')
     case 'expired-credentials':
@@ -182,17 +182,17 @@ function refuseByFault(fault: Fault | undefined): void {
 }
 
 class SlowDown extends Refusal {
-  readonly retryAfter: number | undefined
+  readonly retryDelayMs: number | undefined
 
-  constructor(retryAfter: number | undefined) {
+  constructor(retryDelayMs: number | undefined) {
     super(503, 'SlowDown', 'Please reduce your request rate.')
-    this.retryAfter = retryAfter
+    this.retryDelayMs = retryDelayMs
   }
 }
 
 function refused(error: Refusal, { method, path }: Signed): Answer {
   const wait =
-    error instanceof SlowDown && error.retryAfter !== undefined ? { 'retry-after': String(error.retryAfter) } : {}
+    error instanceof SlowDown && error.retryDelayMs !== undefined ? { 'retry-after': String(error.retryDelayMs) } : {}
   const body = xml('Error', { Code: error.code, Message: error.message, Resource: path, RequestId: 'double' })
   return { status: error.status, headers: wait, ...(method === 'HEAD' ? {} : { body }) }
 }

@@ -47,7 +47,7 @@ export const uselessHealthCheck: Rule = {
 }
 
 /** Seconds from the end of the grace period until an instance is killed. Our own choice. */
-const patience = 15
+const minGraceSeconds = 15
 
 export const impatientHealthCheck: Rule = {
   id: 'impatient-health-check',
@@ -59,11 +59,11 @@ export const impatientHealthCheck: Rule = {
         check.at('intervalSeconds').number,
         check.at('maxConsecutiveFailures').number,
       ]
-      if (failures === 0 || interval * failures >= patience) return []
+      if (failures === 0 || interval * failures >= minGraceSeconds) return []
       return oneProblem(
         check,
         `An instance is killed after ${interval * failures} s without an answer.`,
-        `allow at least ${patience} s: raise intervalSeconds or maxConsecutiveFailures`,
+        `allow at least ${minGraceSeconds} s: raise intervalSeconds or maxConsecutiveFailures`,
       )
     }),
   ),
