@@ -31,7 +31,7 @@ const groups = [
   { name: 'oclif', test: /node_modules\/@oclif\/|\/src\/cli\/base-command/, priority: 4 },
   // Nothing of ours: a group takes in all that its modules import, and then every command would load the SDK.
   { name: 'aws-sdk', test: /node_modules\/@(aws-sdk|smithy)\//, priority: 3 },
-  { name: 'config', test: /node_modules\/(zod|yaml)\/|\/src\/config\/load/, priority: 2 },
+  { name: 'config', test: /node_modules\/(zod|yaml)\/|\/src\/cluster\/config\/load/, priority: 2 },
 ]
 
 /** `import 'node:http'` also loads Node's WebSocket client, which takes 50 ms. `getBuiltinModule` does not. */

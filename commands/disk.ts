@@ -41,12 +41,12 @@ ${runExits}`
 
   async run() {
     const { argv, flags } = await this.parse(Disk)
-    const { withWorld } = await import('../src/lock/with-world.ts')
-    const { surveyDisks } = await import('../src/disk/survey-disks.ts')
+    const { withWorld } = await import('../src/cluster/open.ts')
+    const { surveyDisks } = await import('../src/operations/disk/survey-disks.ts')
     return withWorld(flags, async world => {
       const surveyed = await surveyDisks(world, { ...flags, names: argv.map(String) })
       if (!flags.prune) return this.#show(world.file.cluster, surveyed)
-      const { planFreeDisk } = await import('../src/disk/plan-free-disk.ts')
+      const { planFreeDisk } = await import('../src/operations/disk/plan-free-disk.ts')
       const { showOrRun } = await import('../src/runs/plan-and-run.ts')
       const plan = planFreeDisk(world, surveyed, flags.mount)
       if (plan) return showOrRun(this, world, plan, flags)
@@ -59,11 +59,11 @@ ${runExits}`
 
   async #show(
     cluster: { readonly name: string; readonly id: string },
-    surveyed: import('../src/disk/survey-disks.ts').SurveyedDisks,
+    surveyed: import('../src/operations/disk/survey-disks.ts').SurveyedDisks,
   ) {
-    const { reportDisks, missingDisks } = await import('../src/disk/report-disks.ts')
-    const { disksText } = await import('../src/disk/disk-text.ts')
-    const { diskHistory } = await import('../src/disk/growth.ts')
+    const { reportDisks, missingDisks } = await import('../src/operations/disk/report-disks.ts')
+    const { disksText } = await import('../src/operations/disk/disk-text.ts')
+    const { diskHistory } = await import('../src/operations/disk/growth.ts')
     const { errorJson } = await import('../src/cli/failure.ts')
     const now = new Date()
     const past = await diskHistory.read(process.env, cluster.name)

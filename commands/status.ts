@@ -29,7 +29,7 @@ export default class Status extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(Status)
-    const { withWorld } = await import('../src/lock/with-world.ts')
+    const { withWorld } = await import('../src/cluster/open.ts')
     const { statusOfCluster } = await import('../src/health/status.ts')
     const { statusPage } = await import('../src/health/status-page.ts')
     const { statusJson } = await import('../src/health/json.ts')
@@ -61,7 +61,7 @@ export default class Status extends BaseCommand {
         return statusJson(status)
       }
       const { statusHtml } = await import('../src/health/status-html.ts')
-      const { writeHtml } = await import('../src/files/html-file.ts')
+      const { writeHtml } = await import('../src/base/files/html-file.ts')
       await writeHtml(flags.html, statusHtml(status, new Date()))
       this.answer(`Wrote the status of ${status.cluster.name} to ${flags.html}.`)
       return statusJson(status)

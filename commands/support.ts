@@ -32,9 +32,9 @@ export default class Support extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(Support)
-    const { withWorld } = await import('../src/lock/with-world.ts')
-    const { writeSupport } = await import('../src/support/write.ts')
-    const { periodOf } = await import('../src/support/period.ts')
+    const { withWorld } = await import('../src/cluster/open.ts')
+    const { writeSupport } = await import('../src/health/support/write.ts')
+    const { periodOf } = await import('../src/health/support/period.ts')
     const period = periodOf(flags, new Date())
     const written = await withWorld(flags, world => writeSupport(world, period, flags.out ?? '.', flags.recipient))
     this.answer(

@@ -1,10 +1,10 @@
 // Backs up what can be read from the masters' disks without a ZooKeeper quorum.
 
-import { listAll } from '../src/cluster/list-some.ts'
-import { isReadable, type MemberOnDisk, type ReadableMember } from '../src/cluster/member-on-disk.ts'
-import { compareNames } from '../src/cluster/ranks.ts'
+import { listAll } from '../src/base/text/list-some.ts'
 import type { PlannedObject } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { isReadable, type MemberOnDisk, type ReadableMember } from '../src/plan/facts/member-on-disk.ts'
+import { compareNames } from '../src/plan/facts/ranks.ts'
 import type { Acceptance, TimeLimit } from '../src/plan/types.ts'
 import { gate, stage, stages } from '../src/plan/words.ts'
 import { type BackupOptions, backUp, notIncluded } from './backup.ts'

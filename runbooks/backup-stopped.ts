@@ -1,8 +1,9 @@
 // Takes a backup with one service at a time stopped on one master, like dcos-zk.
-import type { FactsOfMasters } from '../src/cluster/facts.ts'
+
 import type { Action, PlannedObject, StoppedService } from '../src/plan/actions.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { FactsOfMasters } from '../src/plan/facts/facts.ts'
 import type { Acceptance, During, NodeName, Part, TimeLimit } from '../src/plan/types.ts'
 import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
 import { type BackupOptions, backUp, backupObjects } from './backup.ts'

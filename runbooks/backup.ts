@@ -1,13 +1,18 @@
 // Takes a backup while the cluster runs.
 
-import type { Absent, EnsembleFacts, Facts, Leads, MasterFacts } from '../src/cluster/facts.ts'
-import { disagree, formatDisagreement, type MemberComparison, sortByTrust } from '../src/cluster/member-comparison.ts'
-import { byRank, compareNames } from '../src/cluster/ranks.ts'
-import type { UnavailableMaster } from '../src/cluster/unavailable-master.ts'
 import type { Action, BackupWay, PlannedObject } from '../src/plan/actions.ts'
 import { type BackupPurpose, type Holder, objectKinds } from '../src/plan/backup-objects.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { Absent, EnsembleFacts, Facts, Leads, MasterFacts } from '../src/plan/facts/facts.ts'
+import {
+  disagree,
+  formatDisagreement,
+  type MemberComparison,
+  sortByTrust,
+} from '../src/plan/facts/member-comparison.ts'
+import { byRank, compareNames } from '../src/plan/facts/ranks.ts'
+import type { UnavailableMaster } from '../src/plan/facts/unavailable-master.ts'
 import type { NodeName, Part, TimeLimit } from '../src/plan/types.ts'
 import { gate, stage, stages, step } from '../src/plan/words.ts'
 import { storeWritable, zookeeperQuorum } from './gates.ts'

@@ -1,5 +1,5 @@
 // Ends a deployment of Marathon that does not end by itself.
-import { listSome } from '../src/cluster/list-some.ts'
+import { listSome } from '../src/base/text/list-some.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import { stage, stages, step } from '../src/plan/words.ts'

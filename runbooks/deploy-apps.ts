@@ -1,8 +1,9 @@
 // Deploys Marathon apps and pods one at a time, dependencies first.
-import { dependenciesFirst } from '../src/cluster/dependencies.ts'
-import { counted, listSome } from '../src/cluster/list-some.ts'
+
+import { counted, listSome } from '../src/base/text/list-some.ts'
 import type { ActionOf, DefinitionSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { dependenciesFirst } from '../src/plan/facts/dependencies.ts'
 import type { Acceptance, RestoreMode, TimeLimit } from '../src/plan/types.ts'
 import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
 import { deployBeside, type SideBySide } from './deploy-beside.ts'

@@ -1,8 +1,9 @@
 // Drains agents one at a time, and activates them again. Pure.
-import type { AgentStanding } from '../src/cluster/agent-standing.ts'
+
 import type { Action } from '../src/plan/actions.ts'
 import type { AppBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { AgentStanding } from '../src/plan/facts/agent-standing.ts'
 import { ranges } from '../src/plan/ranges.ts'
 import type { Gate, NodeName, Step, TimeLimit } from '../src/plan/types.ts'
 import { gate, lane, rolling, stage, stages, step } from '../src/plan/words.ts'

@@ -1,7 +1,7 @@
 // Gates that several runbooks use.
 
-import type { AgentFacts, Facts } from '../src/cluster/facts.ts'
 import type { Baseline, Check } from '../src/plan/checks.ts'
+import type { AgentFacts, Facts } from '../src/plan/facts/facts.ts'
 import type { Gate, NodeName, TimeLimit } from '../src/plan/types.ts'
 import { gate } from '../src/plan/words.ts'
 

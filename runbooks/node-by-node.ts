@@ -1,8 +1,9 @@
 // Stages that work on one master at a time and on a few agents at a time, and check the cluster in between.
-import { missingTasks } from '../src/cluster/missing-tasks.ts'
+
 import type { Action, Role } from '../src/plan/actions.ts'
 import type { AppBaseline, Check } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { missingTasks } from '../src/plan/facts/missing-tasks.ts'
 import type { Gate, NodeName, Rolling, Step, TimeLimit } from '../src/plan/types.ts'
 import { gate, lane, rolling } from '../src/plan/words.ts'
 import {

@@ -1,7 +1,8 @@
 // Installs DC/OS again on one master or agent. Pure.
-import type { Facts } from '../src/cluster/facts.ts'
+
 import type { ActionOf, BackupSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { Facts } from '../src/plan/facts/facts.ts'
 import type { Acceptance, NodeName } from '../src/plan/types.ts'
 import { gate, neverOverridden, stage, stages, step } from '../src/plan/words.ts'
 import { type DrainOptions, drainOne } from './drain.ts'

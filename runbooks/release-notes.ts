@@ -1,5 +1,5 @@
 // What the release notes of DC/OS 1.11 to 2.2 ask of you, by version.
-import { compareNames } from '../src/cluster/ranks.ts'
+import { compareNames } from '../src/plan/facts/ranks.ts'
 
 /** Came with the first of these releases, and is over `before` the other one. */
 type Releases = readonly [first: string, before?: string]

@@ -1,8 +1,9 @@
 // Restarts the DC/OS services of nodes with the order, the checks and the limits of an upgrade. Pure.
-import type { AgentFacts, Facts, MasterFacts } from '../src/cluster/facts.ts'
-import { byRank, compareNames } from '../src/cluster/ranks.ts'
+
 import type { Role } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { AgentFacts, Facts, MasterFacts } from '../src/plan/facts/facts.ts'
+import { byRank, compareNames } from '../src/plan/facts/ranks.ts'
 import { ranges } from '../src/plan/ranges.ts'
 import type { Acceptance, NodeName } from '../src/plan/types.ts'
 import { notes, stage, stages, step } from '../src/plan/words.ts'

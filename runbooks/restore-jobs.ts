@@ -1,8 +1,9 @@
 // Restores Metronome jobs with their schedules, one at a time, dependencies first.
-import { dependenciesFirst } from '../src/cluster/dependencies.ts'
-import { listSome } from '../src/cluster/list-some.ts'
+
+import { listSome } from '../src/base/text/list-some.ts'
 import type { BackupSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import { dependenciesFirst } from '../src/plan/facts/dependencies.ts'
 import type { Acceptance, RestoreMode } from '../src/plan/types.ts'
 import { notes, stage, stages, step } from '../src/plan/words.ts'
 

@@ -1,11 +1,11 @@
 // Says what you need to know before you approve an upgrade or a restart.
 
-import { sayDeactivated } from '../src/cluster/agent-standing.ts'
-import type { AgentFacts, Facts, MasterFacts } from '../src/cluster/facts.ts'
-import { listSome } from '../src/cluster/list-some.ts'
-import { byRank, type Ranked, sayLeaders, sayLeads } from '../src/cluster/ranks.ts'
-import { formatCancelCommand, formatScheduledReboot } from '../src/cluster/scheduled-reboot.ts'
+import { listSome } from '../src/base/text/list-some.ts'
 import type { UpgradeScript } from '../src/plan/actions.ts'
+import { sayDeactivated } from '../src/plan/facts/agent-standing.ts'
+import type { AgentFacts, Facts, MasterFacts } from '../src/plan/facts/facts.ts'
+import { byRank, type Ranked, sayLeaders, sayLeads } from '../src/plan/facts/ranks.ts'
+import { formatCancelCommand, formatScheduledReboot } from '../src/plan/facts/scheduled-reboot.ts'
 import { ranges } from '../src/plan/ranges.ts'
 import { notes } from '../src/plan/words.ts'
 import { releaseNotes } from './release-notes.ts'

@@ -1,7 +1,8 @@
 // Upgrades one package, such as Kafka: a backup, its new scheduler, then its own plan. Pure.
-import type { FactsOfMasters } from '../src/cluster/facts.ts'
+
 import type { PackageSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { FactsOfMasters } from '../src/plan/facts/facts.ts'
 import type { Acceptance, TimeLimit } from '../src/plan/types.ts'
 import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
 import { backUp } from './backup.ts'

@@ -1,9 +1,10 @@
 // Upgrades or reconfigures a cluster in place: masters first, leaders last, then agents with a canary.
-import type { Facts } from '../src/cluster/facts.ts'
-import { byRank, compareNames } from '../src/cluster/ranks.ts'
+
 import type { Action, Role, UpgradeScript } from '../src/plan/actions.ts'
 import type { Baseline } from '../src/plan/checks.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
+import type { Facts } from '../src/plan/facts/facts.ts'
+import { byRank, compareNames } from '../src/plan/facts/ranks.ts'
 import type { Acceptance, PartId, Step } from '../src/plan/types.ts'
 import { gate, optional, stage, stages, step } from '../src/plan/words.ts'
 import { type BackupOptions, backUp, type Contents } from './backup.ts'

@@ -1,4 +1,4 @@
-// Imports point one way: each room uses only the rooms below it, and no two files need each other.
+// Imports point one way: each module uses only the modules below it, and no two files need each other.
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { expect, test } from 'vitest'
@@ -31,95 +31,106 @@ const importsOf = (folder: string) =>
     .filter(({ path }) => path.startsWith(folder))
     .flatMap(({ path, imports }) => imports.map(each => ({ path, each })))
 
-/** From the ground up, as in the map of src/README.md. */
-const rooms = [
+/** From the ground up, as in the map of src/README.md. A file belongs to the longest one that it begins with. */
+const modules = [
   'src/base/',
   'src/formats/',
   'src/plan/',
-  'src/cluster/',
+  'src/plan/facts/',
   'runbooks/',
   'src/engine/',
-  'src/output/',
-  'src/files/',
-  'src/http/',
-  'src/ssh/',
-  'src/zookeeper/',
-  'src/mesos/',
-  'src/marathon/',
-  'src/metronome/',
-  'src/dcos/',
+  'src/clients/http/',
+  'src/clients/ssh/',
+  'src/clients/zookeeper/',
+  'src/clients/mesos/',
+  'src/clients/marathon/',
+  'src/clients/metronome/',
   'src/store/',
-  'src/config/',
-  'src/ensemble/',
+  'src/cli/progress/',
   'src/cli/',
-  'src/world/',
-  'src/survey/',
-  'src/lock/',
-  'src/checks/',
-  'src/backup/',
-  'src/verify/',
-  'src/prune/',
-  'src/copies/',
-  'src/inspect/',
-  'src/diff/',
-  'src/trust/',
-  'src/apps/',
-  'src/restore/',
-  'src/upgrade/',
-  'src/init/',
-  'src/notify/',
-  'src/agents/',
-  'src/nodes/',
-  'src/frameworks/',
-  'src/disk/',
+  'src/cluster/dcos/',
+  'src/cluster/config/',
+  'src/cluster/ensemble/',
+  'src/cluster/context/',
+  'src/cluster/discovery/',
+  'src/cluster/lock/',
+  'src/cluster/gates/',
+  'src/cluster/',
+  'src/backup/objects/',
+  'src/backup/read/',
+  'src/backup/create/',
+  'src/backup/verify/',
+  'src/backup/prune/',
+  'src/backup/copy/',
+  'src/backup/inspect/',
+  'src/backup/diff/',
+  'src/backup/sign/',
+  'src/operations/apps/',
+  'src/operations/restore/',
+  'src/operations/upgrade/',
+  'src/operations/init/',
+  'src/operations/nodes/',
+  'src/operations/frameworks/',
+  'src/operations/disk/',
+  'src/runs/notify/',
   'src/runs/',
+  'src/runs/backup/',
   'src/schedule/',
   'src/health/',
-  'src/support/',
+  'src/health/support/',
   'commands/',
 ]
 
-const floorOf = (path: string) => rooms.findIndex(room => path.startsWith(room))
+const moduleOf = (path: string) =>
+  modules
+    .filter(folder => path.startsWith(folder))
+    .toSorted()
+    .at(-1)
+const levelOf = (path: string) => modules.indexOf(moduleOf(path) ?? '')
 
-test('every file has a room', () => {
-  expect(files.filter(({ path }) => floorOf(path) === -1)).toEqual([])
+test('every file belongs to a module', () => {
+  expect(files.filter(({ path }) => levelOf(path) === -1)).toEqual([])
 })
 
-test('the map in src/README.md has these rooms, in this order', () => {
+test('the map in src/README.md has these modules, in this order', () => {
   const map = readFileSync(join(root, 'src/README.md'), 'utf8').split('\n## ')[1] ?? ''
   const first = map.split('\n').flatMap(row => /^\|(.*?)\|/.exec(row)?.[1] ?? [])
   const named = first.flatMap(cell => [...cell.matchAll(/`([^`]+\/)`/g)].flatMap(([, name]) => name ?? []))
-  expect(named.toReversed()).toEqual(rooms.map(room => room.replace(/^src\//, '').replace(/^runbooks/, '../runbooks')))
+  expect(named.toReversed()).toEqual(modules.map(folder => `${relative('src', folder)}/`))
 })
 
-test('a room uses only the rooms below it', () => {
+test('a module uses only the modules below it', () => {
   const upwards = files.flatMap(({ path, imports }) =>
-    imports.filter(each => floorOf(each) > floorOf(path)).map(each => `${path} uses ${each}`),
+    imports.filter(each => levelOf(each) > levelOf(path)).map(each => `${path} uses ${each}`),
   )
   expect(upwards).toEqual([])
 })
 
-/** Rooms that work without the rest: what each may import beside itself. */
-const apart: readonly (readonly [room: string, may: readonly string[]])[] = [
+const pureText = ['src/base/text/list-some.ts', 'src/base/text/wrap.ts']
+
+/** Modules that work without the rest: what each may import beside itself. */
+const apart: readonly (readonly [folder: string, may: readonly string[]])[] = [
   ['src/formats/', ['node:', 'zod', 'tar-stream', 'croner', 'yaml']],
-  ['src/plan/', ['zod', 'src/base/line-breaks.ts']],
-  ['src/cluster/', ['src/plan/']],
-  ['runbooks/', ['src/plan/', 'src/cluster/']],
+  ['src/plan/', ['zod', 'src/base/line-breaks.ts', ...pureText]],
+  ['runbooks/', ['src/plan/', ...pureText]],
   ['src/engine/', ['src/plan/', 'src/base/errors.ts', 'node:', 'zod']],
-  ['src/output/', ['src/plan/', 'src/engine/', 'src/base/errors.ts', 'node:', 'listr2']],
+  [
+    'src/cli/progress/',
+    ['src/plan/', 'src/engine/', 'src/base/errors.ts', 'src/base/debug-log.ts', 'src/base/text/', 'node:', 'listr2'],
+  ],
 ]
 
-test.each(apart)('%s imports only itself and %j', (room, may) => {
-  expect(importsOf(room).filter(({ each }) => ![room, ...may].some(prefix => each.startsWith(prefix)))).toEqual([])
+test.each(apart)('%s imports only itself and %j', (folder, may) => {
+  expect(importsOf(folder).filter(({ each }) => ![folder, ...may].some(prefix => each.startsWith(prefix)))).toEqual([])
 })
 
 const clients = [
-  'src/ssh/',
-  'src/zookeeper/',
-  'src/mesos/',
-  'src/marathon/',
-  'src/metronome/',
-  'src/dcos/',
+  'src/clients/ssh/',
+  'src/clients/zookeeper/',
+  'src/clients/mesos/',
+  'src/clients/marathon/',
+  'src/clients/metronome/',
+  'src/cluster/dcos/',
   'src/store/',
 ]
 
@@ -148,27 +159,27 @@ test('no two files need each other, not even for a type', () => {
 const ownMistakes = [
   'src/backup/objects/decode-while-copying.ts',
   'src/cli/operator-error.ts',
-  'src/config/time-limits.ts',
-  'src/diff/sources.ts',
-  'src/init/cluster-file.ts',
-  'src/init/logins.ts',
-  'src/output/run-page.ts',
-  'src/output/screen-tasks.ts',
+  'src/cluster/config/time-limits.ts',
+  'src/backup/diff/sources.ts',
+  'src/operations/init/cluster-file.ts',
+  'src/operations/init/logins.ts',
+  'src/cli/progress/run-page.ts',
+  'src/cli/progress/screen-tasks.ts',
   // Whoever reads the plan says where it stands.
   'src/plan/dcos-plan.ts',
   'src/runs/drive.ts',
-  'src/ssh/hosts.ts',
+  'src/clients/ssh/hosts.ts',
   'src/store/backup-folder.ts',
   'src/store/compress.ts',
   'src/store/verified.ts',
-  'src/zookeeper/session/line-client.ts',
+  'src/clients/zookeeper/session/line-client.ts',
 ]
 
 test('what goes wrong outside is no internal error', () => {
   const bare = files
     .filter(({ path }) => !path.startsWith('src/formats/'))
     .filter(({ path }) => /new Error\(/.test(readFileSync(join(root, path), 'utf8')))
-  expect(bare.map(({ path }) => path).toSorted()).toEqual(ownMistakes)
+  expect(bare.map(({ path }) => path).toSorted()).toEqual(ownMistakes.toSorted())
 })
 
 test('a command file loads nothing but oclif and its flags until it runs', () => {
@@ -204,9 +215,9 @@ function exportsOf(path: string): readonly string[] {
   return [...text.matchAll(declared)].flatMap(([, name]) => name ?? [])
 }
 
-test('units and folders of DC/OS are named in src/dcos/ alone', () => {
+test('units and folders of DC/OS are named in src/cluster/dcos/ alone', () => {
   const named = files
-    .filter(({ path }) => path.startsWith('src/') && !path.startsWith('src/dcos/'))
+    .filter(({ path }) => path.startsWith('src/') && !path.startsWith('src/cluster/dcos/'))
     .flatMap(({ path }) => {
       const code = readFileSync(join(root, path), 'utf8').replaceAll(/^\s*(\/\/|\/?\*).*$|^import .*$|https:\S*/gm, '')
       return [...code.matchAll(/\bdcos-[a-z]+|\/opt\/mesosphere|\/var\/lib\/dcos\b/g)].map(

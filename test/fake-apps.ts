@@ -1,8 +1,8 @@
 // A fake Marathon and a fake Metronome for tests of a restore: definitions in memory, deployments that end after so many questions. Simulated.
 
-import type { ServiceAnswer } from '../src/http/service.ts'
-import type { HttpRequest } from '../src/ssh/host.ts'
-import type { World } from '../src/world/world.ts'
+import type { ServiceAnswer } from '../src/clients/http/service.ts'
+import type { HttpRequest } from '../src/clients/ssh/host.ts'
+import type { World } from '../src/cluster/context/world.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -1,7 +1,7 @@
 // Fake steps of a fake node: nothing is started. It answers the look, start and follow scripts of node steps from what a test says became of the script.
 
-import { ScriptFailed, SshConnectionLost } from '../src/ssh/errors.ts'
-import type { RunOptions } from '../src/ssh/host.ts'
+import { ScriptFailed, SshConnectionLost } from '../src/clients/ssh/errors.ts'
+import type { RunOptions } from '../src/clients/ssh/host.ts'
 import {
   followScript,
   otherRunningStepScript,
@@ -9,7 +9,7 @@ import {
   removeScript,
   startScript,
   stepStateScript,
-} from '../src/ssh/step-scripts.ts'
+} from '../src/clients/ssh/step-scripts.ts'
 import type { FakeNode } from './fake-node.ts'
 
 export interface FakeStep {

@@ -1,7 +1,7 @@
 // A fake world for tests of checks and actions: a cluster of fake nodes that is well until a test says otherwise. Nothing in it is a real service.
-import { type ClusterFile, clusterFileSchema } from '../src/config/schema.ts'
+import { type ClusterFile, clusterFileSchema } from '../src/cluster/config/schema.ts'
+import type { Node, World } from '../src/cluster/context/world.ts'
 import type { Store } from '../src/store/store.ts'
-import type { Node, World } from '../src/world/world.ts'
 import { type FakeNode, fakeNode } from './fake-node.ts'
 import type { JsonObject } from './lab/services/json.ts'
 import { signingInTests } from './signing.ts'

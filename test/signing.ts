@@ -2,7 +2,7 @@
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Signing } from '../src/config/signing.ts'
+import type { Signing } from '../src/cluster/config/signing.ts'
 import { type PrivateSshKey, privateKeyFile, publicKeyText } from '../src/formats/ssh-key.ts'
 import { sshString } from '../src/formats/ssh-wire.ts'
 import { parseSigner } from '../src/store/signed.ts'

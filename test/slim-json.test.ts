@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { parseSlim } from '../src/http/slim-json.ts'
+import { parseSlim } from '../src/clients/http/slim-json.ts'
 import fc from './fast-check.ts'
 
 const schema = z.object({

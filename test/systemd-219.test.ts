@@ -33,8 +33,8 @@ test('properties, but where the exit of systemctl is ignored', () => {
   )
 
   expect(unknown.toSorted()).toEqual([
-    'src/dcos/node-evidence.ts NRestarts',
-    'src/dcos/node-host.ts NRestarts',
-    'src/ssh/step-scripts.ts InvocationID',
+    'src/clients/ssh/step-scripts.ts InvocationID',
+    'src/cluster/dcos/node-evidence.ts NRestarts',
+    'src/cluster/dcos/node-host.ts NRestarts',
   ])
 })

@@ -29,7 +29,7 @@ It works beside a paused upgrade, which then goes on without that agent. It is r
 
   async run() {
     const { args, flags } = await this.parse(AgentForget)
-    const { planForget } = await import('../../src/agents/plan-forget.ts')
+    const { planForget } = await import('../../src/operations/nodes/plan-forget.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planForget(world, args.id, flags))
   }

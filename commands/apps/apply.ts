@@ -43,7 +43,7 @@ ${runExits}`
 
   async run() {
     const { argv, flags } = await this.parse(AppsApply)
-    const { planApply } = await import('../../src/apps/apply.ts')
+    const { planApply } = await import('../../src/operations/apps/apply.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planApply(world, argv.map(String), flags))
   }

@@ -19,7 +19,7 @@ export default class AppsCancel extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(AppsCancel)
-    const { planCancel } = await import('../../src/apps/cancel-deployment.ts')
+    const { planCancel } = await import('../../src/operations/apps/cancel-deployment.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planCancel(world, args.deployment, flags.stop))
   }

@@ -23,7 +23,7 @@ export default class AppsDiff extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(AppsDiff)
-    const { diffSources, appsDiffText, isSame } = await import('../../src/apps/diff.ts')
+    const { diffSources, appsDiffText, isSame } = await import('../../src/operations/apps/diff.ts')
     const { exitCodes } = await import('../../src/base/errors.ts')
     const diff = await diffSources(args.before, args.after, flags)
     this.answer(appsDiffText(diff, [args.before, args.after], this.hasColours()))

@@ -49,7 +49,7 @@ ${exitList({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
 
   async run() {
     const { argv, flags } = await this.parse(AppsLint)
-    const { explainRule, lintFiles, lintLive, ruleBroken } = await import('../../src/apps/lint/command.ts')
+    const { explainRule, lintFiles, lintLive, ruleBroken } = await import('../../src/operations/apps/lint/command.ts')
     if (flags.explain !== undefined) {
       const rule = explainRule(flags.explain)
       this.answer(`${rule.id} (${rule.severity})\n${rule.why}`)
@@ -57,7 +57,7 @@ ${exitList({ CHECK_FAILED: 'there are findings at or above --fail-on' })}`
     }
     const files = argv.map(String)
     const { findings, workloads } = flags.live ? await lintLive(flags, files) : await lintFiles(files, flags)
-    const { lintText, sarif } = await import('../../src/apps/lint/report.ts')
+    const { lintText, sarif } = await import('../../src/operations/apps/lint/report.ts')
     const { dcosctlVersion } = await import('../../src/base/version.ts')
     if (flags.format === 'sarif') this.answer(JSON.stringify(sarif(findings, dcosctlVersion), null, 2))
     else this.answer(lintText(findings, workloads, this.hasColours()))

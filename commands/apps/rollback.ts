@@ -15,7 +15,7 @@ ${runExits}`
 
   async run() {
     const { args, flags } = await this.parse(AppsRollback)
-    const { planRollback } = await import('../../src/apps/rollback.ts')
+    const { planRollback } = await import('../../src/operations/apps/rollback.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planRollback(world, args.id))
   }

@@ -27,8 +27,8 @@ ${exitList({ FAILED: 'not everything was copied; run it again to continue' })}`
 
   async run() {
     const { flags } = await this.parse(BackupCopy)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { copyMissing } = await import('../../src/copies/copy.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { copyMissing } = await import('../../src/backup/copy/copy.ts')
     const report = await withWorld(flags, world => copyMissing(world, flags))
     this.answer(report.text)
     return this.report({ ...report, text: '' })

@@ -39,8 +39,8 @@ With --json, the first line describes both sides, and each further line is one d
 
   async run(): Promise<undefined> {
     const { args, flags } = await this.parse(BackupDiff)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { diffBackups } = await import('../../src/diff/diff-backups.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { diffBackups } = await import('../../src/backup/diff/diff-backups.ts')
     await withWorld(flags, async world => {
       const asked = { ...flags, exitCode: flags['exit-code'], json: this.jsonEnabled() }
       const ending = await diffBackups(world, [args.before, args.after], asked, process.stdout)

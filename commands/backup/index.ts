@@ -71,7 +71,7 @@ ${exitList({
   async run() {
     const { flags } = await this.parse(Backup)
     this.#isQuiet = flags.quiet
-    const { backUpAsAsked } = await import('../../src/schedule/nightly/back-up.ts')
+    const { backUpAsAsked } = await import('../../src/runs/backup/back-up.ts')
     const report = await backUpAsAsked(flags, this.tell, async world => {
       const { keepNumbers } = await import('../../src/health/keep-numbers.ts')
       await keepNumbers(world, process.env)

@@ -18,8 +18,8 @@ export default class BackupList extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupList)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { backupList } = await import('../../src/copies/list.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { backupList } = await import('../../src/backup/copy/list.ts')
     return this.report(await withWorld(flags, world => backupList(world, flags.store)))
   }
 }

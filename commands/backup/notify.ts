@@ -8,8 +8,8 @@ export default class BackupNotify extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupNotify)
-    const { loadConfig } = await import('../../src/world/open-store.ts')
-    const { notificationFailure, testNotifications } = await import('../../src/schedule/nightly/test-notifications.ts')
+    const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
+    const { notificationFailure, testNotifications } = await import('../../src/runs/backup/test-notifications.ts')
     const deliveries = await testNotifications(await loadConfig(flags), process.env)
     this.answer(deliveries.map(({ to, trouble }) => `${trouble ? 'FAILED' : 'sent  '}  ${to}`).join('\n'))
     const wrong = notificationFailure(deliveries)

@@ -31,8 +31,8 @@ ${exitList({ CHECK_FAILED: 'a backup failed its read-back; older ones were kept'
 
   async run() {
     const { flags } = await this.parse(BackupPrune)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { pruneStores } = await import('../../src/schedule/nightly/prune.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { pruneStores } = await import('../../src/runs/backup/prune.ts')
     const report = await withWorld(flags, world => pruneStores(world, flags))
     this.answer(report.text)
     return this.report({ ...report, text: '' })

@@ -22,13 +22,13 @@ The store keeps a record of the removal, so that no host reports the backup as l
 
   async run() {
     const { args, flags } = await this.parse(BackupRemove)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { planRemoveOrForget } = await import('../../src/copies/remove.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { planRemoveOrForget } = await import('../../src/backup/copy/remove.ts')
     const { confirm } = await import('../../src/runs/confirm.ts')
     const { startRun } = await import('../../src/runs/start.ts')
     const { reportRun } = await import('../../src/runs/report.ts')
-    const { inStore } = await import('../../src/world/stores.ts')
-    const { toStderr } = await import('../../src/output/terminal.ts')
+    const { inStore } = await import('../../src/cluster/context/stores.ts')
+    const { toStderr } = await import('../../src/base/text/terminal.ts')
     return withWorld(flags, async opened => {
       const world = inStore(opened, flags.store)
       const { plan, preview, warning } = await planRemoveOrForget(world, args.backup, flags.reason)

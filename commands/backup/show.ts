@@ -15,10 +15,10 @@ export default class BackupShow extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(BackupShow)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { inStore } = await import('../../src/world/stores.ts')
-    const { showBackup } = await import('../../src/backup/show.ts')
-    const { locateBackup } = await import('../../src/backup/locate-backup.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { inStore } = await import('../../src/cluster/context/stores.ts')
+    const { showBackup } = await import('../../src/backup/read/show.ts')
+    const { locateBackup } = await import('../../src/backup/read/locate-backup.ts')
     return withWorld(flags, async world => {
       const { backup, store } = await locateBackup(world, args.backup, flags.store)
       return this.report(await showBackup(inStore(world, store), backup))

@@ -32,23 +32,23 @@ With --all it opens every unsigned backup, and shows how it differs from the nex
   async run() {
     const { args, flags } = await this.parse(BackupSign)
     const { wrongUsage } = await import('../../src/base/errors.ts')
-    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
     const wanted = { reason: flags.reason, identity: flags.identity }
     if ((args.backup === undefined) !== Boolean(flags.all))
       throw wrongUsage('Name one backup, or use --all.', 'see them all:  dcosctl backup list')
-    const { inStore } = await import('../../src/world/stores.ts')
+    const { inStore } = await import('../../src/cluster/context/stores.ts')
     return withWorld(flags, async opened => {
       const world = inStore(opened, flags.store)
       if (args.backup === undefined) {
-        const { planSignAll } = await import('../../src/trust/plan-sign-all.ts')
-        const { prepareSignature } = await import('../../src/backup/signature-notes.ts')
+        const { planSignAll } = await import('../../src/backup/sign/plan-sign-all.ts')
+        const { prepareSignature } = await import('../../src/backup/create/signature-notes.ts')
         const { showOrRun } = await import('../../src/runs/plan-and-run.ts')
         const plan = await planSignAll(world, wanted, this.tell)
         if (plan) return showOrRun(this, world, plan, flags, () => prepareSignature(world, this.tell))
         this.answer('There is no intact backup without a signature.')
         return { signed: 'before' }
       }
-      const { planSign } = await import('../../src/verify/plan-sign.ts')
+      const { planSign } = await import('../../src/backup/sign/plan-sign.ts')
       const { startRun } = await import('../../src/runs/start.ts')
       const { reportRun } = await import('../../src/runs/report.ts')
       const plan = await planSign(world, args.backup, wanted, this.tell)

@@ -65,9 +65,9 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
 
   async run() {
     const { args, flags } = await this.parse(BackupVerify)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { verifyStores } = await import('../../src/verify/verify-backups.ts')
-    const { locateBackup } = await import('../../src/backup/locate-backup.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { verifyStores } = await import('../../src/backup/verify/verify-backups.ts')
+    const { locateBackup } = await import('../../src/backup/read/locate-backup.ts')
     const { text, json, ending } = await withWorld(flags, async world => {
       const found = args.backup === undefined ? undefined : await locateBackup(world, args.backup, flags.store)
       if (!found) return verifyStores(world, args.backup, flags)

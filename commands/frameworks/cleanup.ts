@@ -30,7 +30,7 @@ ${runExits}`
   async run() {
     const { args, flags } = await this.parse(FrameworksCleanup)
     const { wrongUsage } = await import('../../src/base/errors.ts')
-    const { planCleanup } = await import('../../src/frameworks/plan-cleanup.ts')
+    const { planCleanup } = await import('../../src/operations/frameworks/plan-cleanup.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     if (!flags.plan && !flags.reason?.trim())
       throw wrongUsage(

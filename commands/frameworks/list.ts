@@ -16,9 +16,9 @@ Mesos forgets removed frameworks when its leader changes. What they left behind 
 
   async run() {
     const { flags } = await this.parse(FrameworksList)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { surveyFrameworks } = await import('../../src/frameworks/survey-frameworks.ts')
-    const { frameworksText } = await import('../../src/frameworks/list-text.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { surveyFrameworks } = await import('../../src/operations/frameworks/survey-frameworks.ts')
+    const { frameworksText } = await import('../../src/operations/frameworks/list-text.ts')
     const seen = await withWorld(flags, surveyFrameworks)
     this.answer(frameworksText(seen, this.hasColours()))
     const { frameworks, agentsAway, znodes } = seen

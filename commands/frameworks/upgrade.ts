@@ -41,14 +41,14 @@ ${runExits}`
     const { app } = args
     if (app !== undefined) {
       if (flags.dcos !== undefined) throw wrongUsage('--dcos only applies to the list. Leave it out, or the app.')
-      const { planPackageUpgrade } = await import('../../src/frameworks/plan-upgrade.ts')
+      const { planPackageUpgrade } = await import('../../src/operations/frameworks/plan-upgrade.ts')
       const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
       return planAndRun(this, flags, world => planPackageUpgrade(world, app, flags))
     }
     if (flags.to || flags.options || flags.timeout || flags.accept || flags.confirm)
       throw wrongUsage('Say which app to upgrade.', 'see all packages:  dcosctl frameworks upgrade')
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { listPackages, packagesText } = await import('../../src/frameworks/list-packages.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { listPackages, packagesText } = await import('../../src/operations/frameworks/list-packages.ts')
     const list = await withWorld(flags, world => listPackages(world, flags.dcos))
     this.answer(packagesText(list, this.hasColours()))
     return list

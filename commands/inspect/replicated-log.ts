@@ -35,7 +35,7 @@ ${exitList({ CHECK_FAILED: "the log is damaged or incomplete; don't restore from
 
   async run() {
     const { args, flags } = await this.parse(InspectReplicatedLog)
-    const { inspectReplicatedLog } = await import('../../src/inspect/replicated-log.ts')
+    const { inspectReplicatedLog } = await import('../../src/backup/inspect/replicated-log.ts')
     const { text, json, ending } = await inspectReplicatedLog(args.log, flags.log, this.jsonEnabled())
     this.answer(text)
     if (ending) this.showFailure(ending)

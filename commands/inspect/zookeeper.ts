@@ -57,7 +57,7 @@ ${exitList({ CHECK_FAILED: "the data can't be verified, or transactions are miss
 
   async run() {
     const { args, flags } = await this.parse(InspectZookeeper)
-    const { inspectZookeeper } = await import('../../src/inspect/zookeeper.ts')
+    const { inspectZookeeper } = await import('../../src/backup/inspect/zookeeper.ts')
     const { ending, json } = await inspectZookeeper(
       { ...flags, files: args.files, fuzzEnd: flags['fuzz-end'], json: this.jsonEnabled() },
       process.stdout,

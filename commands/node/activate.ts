@@ -18,7 +18,7 @@ ${runExits}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeActivate)
-    const { planActivate } = await import('../../src/nodes/plan-drain.ts')
+    const { planActivate } = await import('../../src/operations/nodes/plan-drain.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planActivate(world, argv.map(String)))
   }

@@ -35,7 +35,7 @@ ${runExits}`
 
   async run() {
     const { argv, flags } = await this.parse(NodeDrain)
-    const { planDrain } = await import('../../src/nodes/plan-drain.ts')
+    const { planDrain } = await import('../../src/operations/nodes/plan-drain.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planDrain(world, { ...flags, names: argv.map(String) }))
   }

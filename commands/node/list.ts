@@ -17,10 +17,10 @@ ${exitList({ CHECK_FAILED: 'the agents are missing, because no Mesos master lead
 
   async run() {
     const { flags } = await this.parse(NodeList)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { listMasters } = await import('../../src/nodes/list-masters.ts')
-    const { listAgents } = await import('../../src/nodes/list-agents.ts')
-    const { nodeTables } = await import('../../src/nodes/node-tables.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { listMasters } = await import('../../src/operations/nodes/list-masters.ts')
+    const { listAgents } = await import('../../src/operations/nodes/list-agents.ts')
+    const { nodeTables } = await import('../../src/operations/nodes/node-tables.ts')
     const { because, DcosctlError } = await import('../../src/base/errors.ts')
     const { errorJson } = await import('../../src/cli/failure.ts')
     return withWorld(flags, async world => {

@@ -34,18 +34,18 @@ export default class NodeLogs extends BaseCommand {
     const { argv, flags } = await this.parse(NodeLogs)
     const { setTimeout: wait } = await import('node:timers/promises')
     const { wrongUsage } = await import('../../src/base/errors.ts')
-    const { durationOf } = await import('../../src/config/duration-flag.ts')
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { chooseNodes } = await import('../../src/nodes/choose-nodes.ts')
-    const { exitOfFailed } = await import('../../src/nodes/exec.ts')
-    const { entryLines, mergedJournals } = await import('../../src/nodes/journals.ts')
-    const { watchForWriteFailure } = await import('../../src/output/write-to.ts')
+    const { durationOf } = await import('../../src/cluster/config/duration-flag.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { chooseNodes } = await import('../../src/operations/nodes/choose-nodes.ts')
+    const { exitOfFailed } = await import('../../src/operations/nodes/exec.ts')
+    const { entryLines, mergedJournals } = await import('../../src/operations/nodes/journals.ts')
+    const { watchForWriteFailure } = await import('../../src/cli/progress/write-to.ts')
     if (flags.follow && flags.json)
       throw wrongUsage('--json needs an end, and --follow has none: pass only one of them.')
     const since = durationOf('since', flags.since)
     return withWorld(flags, async world => {
       const nodes = await chooseNodes(world, { ...flags, names: argv.map(String) })
-      const entries: import('../../src/nodes/journal.ts').JournalEntry[] = []
+      const entries: import('../../src/operations/nodes/journal.ts').JournalEntry[] = []
       let found = 0
       const journals = mergedJournals(
         world,

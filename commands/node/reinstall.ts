@@ -40,7 +40,7 @@ ${runExits}`
   async run() {
     const { args, flags } = await this.parse(NodeReinstall)
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planReinstall } = await import('../../src/nodes/reinstall/plan.ts')
+    const { planReinstall } = await import('../../src/operations/nodes/reinstall/plan.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planReinstall(world, args.node, flags, whoami().user))
   }

@@ -43,7 +43,7 @@ ${runExits}`
   async run() {
     const { argv, flags } = await this.parse(NodeRestart)
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { planRestart } = await import('../../src/nodes/plan-restart.ts')
+    const { planRestart } = await import('../../src/operations/nodes/plan-restart.ts')
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
     return planAndRun(this, flags, world => planRestart(world, { ...flags, names: argv.map(String) }, whoami().user))
   }

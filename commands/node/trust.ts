@@ -15,8 +15,8 @@ export default class NodeTrust extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(NodeTrust)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { trustNode } = await import('../../src/nodes/trust-node.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { trustNode } = await import('../../src/operations/nodes/trust-node.ts')
     const result = await withWorld(flags, world => trustNode(world, args.node, flags.fingerprint))
     const { node, saved } = result
     this.answer(

@@ -25,9 +25,9 @@ export default class RunAbandon extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunAbandon)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
     const { abandonRun } = await import('../../src/runs/resume.ts')
-    const { releaseLostRun } = await import('../../src/lock/acquire.ts')
+    const { releaseLostRun } = await import('../../src/cluster/lock/acquire.ts')
     const { runToEnd } = await import('../../src/runs/run-to-end.ts')
     const { lostRun } = await import('../../src/runs/find-run.ts')
     const { findStepsOfLostRun } = await import('../../src/runs/aftermath.ts')

@@ -22,7 +22,7 @@ If the folder is lost, release the lock instead:  dcosctl run abandon RUN --lost
 
   async run() {
     const { args, flags } = await this.parse(RunAdopt)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
     const { knownRun } = await import('../../src/runs/find-run.ts')
     const { adoptRun } = await import('../../src/runs/resume.ts')
     const { reportRun } = await import('../../src/runs/report.ts')

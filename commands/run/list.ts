@@ -8,7 +8,7 @@ export default class RunList extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(RunList)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
     const { lockNotListed } = await import('../../src/runs/unlisted-lock.ts')
     const { runRows, runTable } = await import('../../src/runs/report.ts')
     const { listRuns, runsFolder } = await import('../../src/engine/runs.ts')

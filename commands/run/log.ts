@@ -12,7 +12,7 @@ export default class RunLog extends BaseCommand {
     const { args, flags } = await this.parse(RunLog)
     const { runOf } = await import('../../src/runs/find-run.ts')
     const { readJournal } = await import('../../src/engine/journal-file.ts')
-    const { plainRenderer } = await import('../../src/output/plain-renderer.ts')
+    const { plainRenderer } = await import('../../src/cli/progress/plain-renderer.ts')
     const { planJson } = await import('../../src/plan/plan-json.ts')
     const { run, folder } = await runOf(flags, args.run)
     const records = await readJournal(folder)

@@ -16,9 +16,9 @@ export default class RunReport extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunReport)
-    const { loadConfig } = await import('../../src/world/open-store.ts')
+    const { loadConfig } = await import('../../src/cluster/context/open-store.ts')
     const { runToReport, runHtml } = await import('../../src/runs/html-report.ts')
-    const { writeHtml } = await import('../../src/files/html-file.ts')
+    const { writeHtml } = await import('../../src/base/files/html-file.ts')
     const { cluster } = await loadConfig(flags)
     const known = await runToReport(cluster.name, args.run)
     await writeHtml(flags.html, await runHtml(known))

@@ -29,7 +29,7 @@ export default class RunResume extends BaseCommand {
 
   async run() {
     const { args, flags } = await this.parse(RunResume)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
     const { knownRun } = await import('../../src/runs/find-run.ts')
     const { resumeRun } = await import('../../src/runs/resume.ts')
     const { repairIfAgreed } = await import('../../src/runs/repair-if-agreed.ts')

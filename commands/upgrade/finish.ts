@@ -12,7 +12,7 @@ export default class UpgradeFinish extends BaseCommand {
   async run() {
     const { flags } = await this.parse(UpgradeFinish)
     const { planAndRun } = await import('../../src/runs/plan-and-run.ts')
-    const { planFinish } = await import('../../src/upgrade/bundle/plan-finish.ts')
+    const { planFinish } = await import('../../src/operations/upgrade/bundle/plan-finish.ts')
     return planAndRun(this, flags, planFinish)
   }
 }

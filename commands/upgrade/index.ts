@@ -52,16 +52,16 @@ ${runExits}`
 
   async run() {
     const { args, flags, metadata } = await this.parse(Upgrade)
-    const { withWorld } = await import('../../src/lock/with-world.ts')
-    const { planRehearsal, planUpgrade } = await import('../../src/upgrade/plan.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
+    const { planRehearsal, planUpgrade } = await import('../../src/operations/upgrade/plan.ts')
     const { planAgain, readSavedPlan } = await import('../../src/runs/saved-plan.ts')
     const { showOrRun } = await import('../../src/runs/plan-and-run.ts')
-    const { prepareSignature } = await import('../../src/backup/signature-notes.ts')
+    const { prepareSignature } = await import('../../src/backup/create/signature-notes.ts')
     const { obstaclesTo, sayReadiness } = await import('../../src/runs/before-upgrade.ts')
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { refuseWhileLocked } = await import('../../src/lock/session.ts')
+    const { refuseWhileLocked } = await import('../../src/cluster/lock/session.ts')
     const { releasingLeftovers } = await import('../../src/runs/own-leftovers.ts')
-    const { requireRecipients } = await import('../../src/config/age-recipient.ts')
+    const { requireRecipients } = await import('../../src/cluster/config/age-recipient.ts')
 
     const saved = args.planfile && (await readSavedPlan(args.planfile, 'upgrade', givenFlags(flags, metadata)))
     return withWorld(flags, async world => {

@@ -29,11 +29,11 @@ Exits with 10 or 11 if it is refused, and with 4 if the installer fails.`
   async run() {
     const { flags } = await this.parse(UpgradePrepare)
     const { whoami } = await import('../../src/cli/whoami.ts')
-    const { withWorld } = await import('../../src/lock/with-world.ts')
+    const { withWorld } = await import('../../src/cluster/open.ts')
     const { showOrRun } = await import('../../src/runs/plan-and-run.ts')
-    const { quoteIfNeeded } = await import('../../src/ssh/quote.ts')
-    const { preparedBundles } = await import('../../src/upgrade/bundle/bootstrap-host.ts')
-    const { planPrepare } = await import('../../src/upgrade/bundle/plan-prepare.ts')
+    const { quoteIfNeeded } = await import('../../src/clients/ssh/quote.ts')
+    const { preparedBundles } = await import('../../src/operations/upgrade/bundle/bootstrap-host.ts')
+    const { planPrepare } = await import('../../src/operations/upgrade/bundle/plan-prepare.ts')
     return withWorld(flags, async world => {
       const result = await showOrRun(this, world, await planPrepare(world, flags, whoami().user), flags)
       if (!('run' in result)) return result

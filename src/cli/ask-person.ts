@@ -1,9 +1,9 @@
 // Asks a person on the terminal: on stderr, since stdout is the answer.
 
 import { createInterface } from 'node:readline/promises'
-import { holdDebugLines } from '../output/debug-log.ts'
-import { escapeControls } from '../output/terminal.ts'
-import { hideWaiting } from '../output/waiting.ts'
+import { holdDebugLines } from '../base/debug-log.ts'
+import { escapeControls } from '../base/text/terminal.ts'
+import { hideWaiting } from '../base/text/waiting.ts'
 
 /** The answer, trimmed; undefined after Ctrl-C or Ctrl-D. */
 export async function askPerson(question: string): Promise<string | undefined> {

@@ -1,10 +1,10 @@
 // What all commands share: common flags, output, and how errors are shown.
 
 import { Command, Flags } from '@oclif/core'
+import { showDebugLog } from '../base/debug-log.ts'
 import { type Code, type DcosctlError, exitCodes } from '../base/errors.ts'
 import { exitDespitePendingCalls } from '../base/pending-calls.ts'
-import { showDebugLog } from '../output/debug-log.ts'
-import { toStderr, toStdout } from '../output/terminal.ts'
+import { toStderr, toStdout } from '../base/text/terminal.ts'
 import { hasColours } from './colours.ts'
 import { type Display, errorJson, errorText, exitCodeOf } from './failure.ts'
 import { commandBegins } from './kinds.ts'

@@ -1,7 +1,7 @@
 // Shows an error: what happened, the state of the cluster, what to type next.
 import { because, type Code, codeBefore, DcosctlError, exitCodes } from '../base/errors.ts'
-import { paint } from '../output/terminal.ts'
-import { points, wrap } from '../plan/wrap.ts'
+import { paint } from '../base/text/terminal.ts'
+import { points, wrap } from '../base/text/wrap.ts'
 
 interface Described {
   readonly code: Code

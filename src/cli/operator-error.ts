@@ -1,13 +1,13 @@
 // Turns errors of lower layers into errors for the operator; others are internal errors.
 
 import { because, DcosctlError, Failed } from '../base/errors.ts'
-import { UnexpectedAnswer } from '../http/service.ts'
-import { capitalized } from '../output/one-line.ts'
-import { NodeError } from '../ssh/errors.ts'
+import { capitalized } from '../base/text/one-line.ts'
+import { UnexpectedAnswer } from '../clients/http/service.ts'
+import { NodeError } from '../clients/ssh/errors.ts'
+import { AuthFailed, ConnectionLost, NoAuth, NoServer, SessionExpired } from '../clients/zookeeper/session/errors.ts'
+import { NotServing } from '../clients/zookeeper/session/four-letter.ts'
 import { WrongIdentity } from '../store/open-object.ts'
 import { StoreError } from '../store/store.ts'
-import { AuthFailed, ConnectionLost, NoAuth, NoServer, SessionExpired } from '../zookeeper/session/errors.ts'
-import { NotServing } from '../zookeeper/session/four-letter.ts'
 
 const unchanged = 'Nothing was changed.'
 

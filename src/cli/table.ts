@@ -1,8 +1,8 @@
 // Tables that fit 80 columns: text wraps within its column.
 import { stripVTControlCharacters } from 'node:util'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import { paint } from '../output/terminal.ts'
-import { textColumns, wrap } from '../plan/wrap.ts'
+import { paint } from '../base/text/terminal.ts'
+import { textColumns, wrap } from '../base/text/wrap.ts'
 
 /** `fixed`: the widths of all columns but the last, which takes the rest. */
 export function table(

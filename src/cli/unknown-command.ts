@@ -1,6 +1,6 @@
 // Called by oclif when there is no such command (`oclif.hooks` in package.json).
 import type { Hook } from '@oclif/core'
-import { toStderr } from '../output/terminal.ts'
+import { toStderr } from '../base/text/terminal.ts'
 import { hasColours } from './colours.ts'
 import { noCommand } from './did-you-mean.ts'
 import { errorText } from './failure.ts'

@@ -2,8 +2,8 @@
 
 import type { Complaint } from '../base/complaint.ts'
 import { type Severity, worstFirst } from '../base/severity.ts'
-import { listSome } from '../cluster/list-some.ts'
-import type { Metrics } from '../mesos/master-metrics.ts'
+import { listSome } from '../base/text/list-some.ts'
+import type { Metrics } from '../clients/mesos/master-metrics.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { Finding } from './health-check.ts'
 import type { OfNode } from './observed.ts'

@@ -11,10 +11,10 @@ import {
   SudoRefused,
   TimeLimitPassed,
   Unreachable,
-} from '../ssh/errors.ts'
+} from '../clients/ssh/errors.ts'
+import { provesDown } from '../cluster/discovery/outage.ts'
+import { WaitsForQuorum, ZooKeeperDown } from '../cluster/discovery/zookeeper-server.ts'
 import { StoreError } from '../store/store.ts'
-import { provesDown } from '../survey/outage.ts'
-import { WaitsForQuorum, ZooKeeperDown } from '../survey/zookeeper-server.ts'
 import type { Answer } from './cluster-status.ts'
 
 /** Milliseconds. */

@@ -2,10 +2,10 @@
 
 import { statfs } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
+import { inStore, storeNames, storeSettings } from '../cluster/context/stores.ts'
+import type { World } from '../cluster/context/world.ts'
 import type { Verdict } from '../plan/types.ts'
 import { guardFor } from '../store/directory-silence.ts'
-import { inStore, storeNames, storeSettings } from '../world/stores.ts'
-import type { World } from '../world/world.ts'
 
 /** Of file systems that are on another machine (linux/magic.h): NFS, SMB, CIFS, Ceph, AFS; FUSE as a rule. */
 const remote: readonly number[] = [0x6969, 0xfe534d42, 0xff534d42, 0x00c36400, 0x5346414f, 0x65735546]

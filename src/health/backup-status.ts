@@ -1,8 +1,10 @@
 // What `dcosctl status` says about backups and their schedule.
 
-import { sayLimits } from '../backup/restorable-text.ts'
-import { ageOf } from '../config/duration.ts'
-import { textColumns, wrap } from '../plan/wrap.ts'
+import { sayLimits } from '../backup/read/restorable-text.ts'
+import { textColumns, wrap } from '../base/text/wrap.ts'
+import { ageOf } from '../cluster/config/duration.ts'
+import type { World } from '../cluster/context/world.ts'
+import { catalogOf } from '../cluster/discovery/newest-backup.ts'
 import { factsOf, installedFor } from '../schedule/installed.ts'
 import { scheduleProblems } from '../schedule/show.ts'
 import { assessBackup, isFlawedButRestorable, mayRestore } from '../store/assessment.ts'
@@ -10,8 +12,6 @@ import type { AssessedBackup } from '../store/catalog.ts'
 import { type DeletedBackupsHint, findDeletedBackupsHint } from '../store/deleted-backups.ts'
 import { findEarlier, findNewestGood } from '../store/newest-good.ts'
 import { figuresIn, findLosses, shrinking } from '../store/shrunk.ts'
-import { catalogOf } from '../survey/newest-backup.ts'
-import type { World } from '../world/world.ts'
 import { backedUpTree } from './tree-size.ts'
 
 export interface BackupStatus {

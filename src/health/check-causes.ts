@@ -1,6 +1,6 @@
 // Looks for the causes of what `dcosctl check` finds, and marks each failed check with its cause.
 
-import type { World } from '../world/world.ts'
+import type { World } from '../cluster/context/world.ts'
 import { deploymentStuck } from './causes/apps.ts'
 import { unexplained } from './causes/diagnose.ts'
 import { fullDiskCauses } from './causes/hosts.ts'

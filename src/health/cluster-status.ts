@@ -1,12 +1,12 @@
 // What `dcosctl status` knows of a cluster.
 
-import type { AgentStanding } from '../cluster/agent-standing.ts'
-import type { Leads } from '../cluster/facts.ts'
-import type { StoreState } from '../copies/store-states.ts'
-import type { MasterHealth } from '../mesos/master.ts'
+import type { StoreState } from '../backup/copy/store-states.ts'
+import type { MasterHealth } from '../clients/mesos/master.ts'
+import type { RefusedAgent } from '../cluster/discovery/refused-agents.ts'
+import type { UnreachableAgent } from '../cluster/discovery/unreachable-agents.ts'
+import type { AgentStanding } from '../plan/facts/agent-standing.ts'
+import type { Leads } from '../plan/facts/facts.ts'
 import type { NodeName } from '../plan/types.ts'
-import type { RefusedAgent } from '../survey/refused-agents.ts'
-import type { UnreachableAgent } from '../survey/unreachable-agents.ts'
 import type { BackupStatus, Nightly } from './backup-status.ts'
 import type { StuckDeployment } from './stuck-deployments.ts'
 

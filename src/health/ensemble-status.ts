@@ -1,15 +1,15 @@
 // `dcosctl status` of a ZooKeeper ensemble. If one part fails, the others still appear.
 
+import { type StoreState, storeStates } from '../backup/copy/store-states.ts'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
+import { foldLine } from '../base/text/wrap.ts'
 import { table } from '../cli/table.ts'
-import { type StoreState, storeStates } from '../copies/store-states.ts'
+import type { ServerState } from '../clients/zookeeper/session/four-letter.ts'
+import { masterNames, type World } from '../cluster/context/world.ts'
+import { compareMemberCounts } from '../cluster/discovery/compare-members.ts'
+import { useAnswersAgain } from '../cluster/discovery/shared-answer.ts'
+import { serverState } from '../cluster/discovery/zookeeper-server.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
-import { foldLine } from '../plan/wrap.ts'
-import { compareMemberCounts } from '../survey/compare-members.ts'
-import { useAnswersAgain } from '../survey/shared-answer.ts'
-import { serverState } from '../survey/zookeeper-server.ts'
-import { masterNames, type World } from '../world/world.ts'
-import type { ServerState } from '../zookeeper/session/four-letter.ts'
 import { answerTo } from './ask-again.ts'
 import {
   type BackupStatus,

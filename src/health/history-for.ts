@@ -1,8 +1,8 @@
 // What `check` compares with, and what it keeps, by its flags.
 
 import { refused, wrongUsage } from '../base/errors.ts'
-import { parseDuration } from '../config/duration.ts'
-import type { Environment } from '../files/history-file.ts'
+import { parseDuration } from '../cluster/config/duration.ts'
+import type { Environment } from '../cluster/context/history-file.ts'
 import type { History } from './check.ts'
 import { checkHistory } from './history.ts'
 import type { Observed } from './observed.ts'

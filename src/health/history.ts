@@ -1,6 +1,6 @@
 // What nightly backups and `check --record` keep on this machine: numbers that only mean something over time.
 import { z } from 'zod'
-import { HistoryFile } from '../files/history-file.ts'
+import { HistoryFile } from '../cluster/context/history-file.ts'
 
 const count = z.number().min(0)
 const reading = z.object({

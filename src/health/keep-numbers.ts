@@ -1,9 +1,9 @@
 // Keeps the numbers that `check --since` and `disk` compare with, after a nightly backup.
 
-import { recordFreeSpace } from '../disk/growth.ts'
-import type { Environment } from '../files/history-file.ts'
-import { isEnsemble } from '../world/kind.ts'
-import type { World } from '../world/world.ts'
+import type { Environment } from '../cluster/context/history-file.ts'
+import { isEnsemble } from '../cluster/context/kind.ts'
+import type { World } from '../cluster/context/world.ts'
+import { recordFreeSpace } from '../operations/disk/growth.ts'
 import { checkHistory } from './history.ts'
 import { observe } from './observed.ts'
 import { takeReading } from './reading.ts'

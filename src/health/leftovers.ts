@@ -1,13 +1,13 @@
 // Finds what runs have left on nodes, for `status`: steps that still run, and agents that are behind the masters.
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
-import type { NodeStatus } from '../dcos/node.ts'
-import { masterVersion } from '../mesos/master.ts'
+import { masterVersion } from '../clients/mesos/master.ts'
+import { masterNames, type World } from '../cluster/context/world.ts'
+import type { NodeStatus } from '../cluster/dcos/node.ts'
+import { discoverAgents, leadingMesos } from '../cluster/discovery/mesos-leader.ts'
+import { askNode } from '../cluster/discovery/node.ts'
+import { findRunningSteps, type StepOnNode } from '../cluster/discovery/running-steps.ts'
+import { readWatchedAgents } from '../cluster/discovery/watched-agents.ts'
 import type { NodeName } from '../plan/types.ts'
-import { discoverAgents, leadingMesos } from '../survey/mesos-leader.ts'
-import { askNode } from '../survey/node.ts'
-import { findRunningSteps, type StepOnNode } from '../survey/running-steps.ts'
-import { readWatchedAgents } from '../survey/watched-agents.ts'
-import { masterNames, type World } from '../world/world.ts'
 
 export interface Leftovers {
   readonly steps: readonly StepOnNode[]

@@ -1,6 +1,6 @@
 // A health check of hosts. One that can't be asked is the finding of a single check, not of all of them.
 import type { Complaint } from '../base/complaint.ts'
-import type { NodeHost } from '../dcos/node-host.ts'
+import type { NodeHost } from '../cluster/dcos/node-host.ts'
 import { combineAnswers, onAnswering } from './answers.ts'
 import type { Finding, HealthCheck } from './health-check.ts'
 import type { Observed, OfNode } from './observed.ts'

@@ -1,6 +1,6 @@
 // Keeps `check` from waiting twice for a node that does not answer.
-import { Unreachable } from '../ssh/errors.ts'
-import type { World } from '../world/world.ts'
+import { Unreachable } from '../clients/ssh/errors.ts'
+import type { World } from '../cluster/context/world.ts'
 
 /** Only for a single look: a node that was unreachable stays so. */
 export function withoutSecondTries(world: World): World {

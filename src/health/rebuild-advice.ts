@@ -1,14 +1,14 @@
 // Suggests rebuilding ZooKeeper if it is broken on a single master.
 
 import { ifThere } from '../base/errors.ts'
-import { onlyOneOut } from '../cluster/zookeeper-members.ts'
-import { lockHeld } from '../lock/held.ts'
+import { masterNames, type World } from '../cluster/context/world.ts'
+import { askNode } from '../cluster/discovery/node.ts'
+import { provesDown } from '../cluster/discovery/outage.ts'
+import { adviseOnHost, waitsForQuorum } from '../cluster/discovery/why-down.ts'
+import { serverState } from '../cluster/discovery/zookeeper-server.ts'
+import { lockHeld } from '../cluster/lock/held.ts'
+import { onlyOneOut } from '../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../plan/types.ts'
-import { askNode } from '../survey/node.ts'
-import { provesDown } from '../survey/outage.ts'
-import { adviseOnHost, waitsForQuorum } from '../survey/why-down.ts'
-import { serverState } from '../survey/zookeeper-server.ts'
-import { masterNames, type World } from '../world/world.ts'
 import type { CheckResult } from './check.ts'
 
 /** Empty if ZooKeeper runs, the other servers can't fill it, or the master itself is at fault. */

@@ -2,10 +2,10 @@
 
 import { DcosctlError } from '../base/errors.ts'
 import { isAtLeast, type Severity, worstFirst } from '../base/severity.ts'
+import { listSome } from '../base/text/list-some.ts'
+import { paint } from '../base/text/terminal.ts'
+import { points } from '../base/text/wrap.ts'
 import { table } from '../cli/table.ts'
-import { listSome } from '../cluster/list-some.ts'
-import { paint } from '../output/terminal.ts'
-import { points } from '../plan/wrap.ts'
 import { fullDiskCauses } from './causes/hosts.ts'
 import { causeMark, remediesOf } from './causes/say-causes.ts'
 import type { CheckResult } from './check.ts'

@@ -1,7 +1,8 @@
 // Names the reason why nearly every check fails in strict security mode.
-import { isStrictScript, noStrictMode } from '../dcos/strict-mode.ts'
-import { firstThatAnswers } from '../survey/first-that-answers.ts'
-import { masterNames, type World } from '../world/world.ts'
+
+import { masterNames, type World } from '../cluster/context/world.ts'
+import { isStrictScript, noStrictMode } from '../cluster/dcos/strict-mode.ts'
+import { firstThatAnswers } from '../cluster/discovery/first-that-answers.ts'
 import type { CheckResult } from './check.ts'
 
 /** Undefined if it is not that, or if no master can be asked: then the checks say so. */

@@ -1,6 +1,6 @@
 // Looks again before an alarm: an election takes seconds, and a queue may be gone in a minute.
 import { setTimeout as pause } from 'node:timers/promises'
-import { waitingFor } from '../output/waiting.ts'
+import { waitingFor } from '../base/text/waiting.ts'
 import type { Finding, HealthCheck } from './health-check.ts'
 
 /** Returns after so many seconds. */

@@ -1,7 +1,7 @@
 // `dcosctl status`: shows what is known while answers are missing.
-import { canRedraw, showForNow, toStderr } from '../output/terminal.ts'
-import { hideWaiting } from '../output/waiting.ts'
-import type { World } from '../world/world.ts'
+import { canRedraw, showForNow, toStderr } from '../base/text/terminal.ts'
+import { hideWaiting } from '../base/text/waiting.ts'
+import type { World } from '../cluster/context/world.ts'
 import type { ClusterStatus } from './cluster-status.ts'
 import { oneLook } from './status.ts'
 import { statusPage } from './status-page.ts'

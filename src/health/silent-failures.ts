@@ -1,8 +1,8 @@
 // What plain `dcosctl check` says beside its checks: lost data and failures of backups that may have notified nobody.
-import { describeLosses } from '../copies/lost.ts'
-import { newestBackup } from '../survey/newest-backup.ts'
-import { withStoreTimeLimit } from '../world/stores.ts'
-import type { World } from '../world/world.ts'
+import { describeLosses } from '../backup/copy/lost.ts'
+import { withStoreTimeLimit } from '../cluster/context/stores.ts'
+import type { World } from '../cluster/context/world.ts'
+import { newestBackup } from '../cluster/discovery/newest-backup.ts'
 import { nightlyHere } from './backup-status.ts'
 import type { Found } from './causes/cause.ts'
 import { asCauses } from './causes/diagnose.ts'

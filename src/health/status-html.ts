@@ -1,7 +1,7 @@
 // The page of `dcosctl status --html`. Pure.
 
-import { type Html, html, htmlFacts, htmlList, htmlPage, htmlTable } from '../output/html.ts'
-import { sayLostLogs } from '../survey/lost-logs.ts'
+import { type Html, html, htmlFacts, htmlList, htmlPage, htmlTable } from '../cli/progress/html.ts'
+import { sayLostLogs } from '../cluster/discovery/lost-logs.ts'
 import { sayBackups, sayNightly } from './backup-status.ts'
 import { sayMoment } from './causes/cause.ts'
 import { sayCauses } from './causes/say-causes.ts'

@@ -1,10 +1,10 @@
 // The page of `dcosctl status`. Pure.
 
 import { withoutLineBreaks } from '../base/line-breaks.ts'
+import { foldLine, textColumns } from '../base/text/wrap.ts'
+import { sayRoughly } from '../cli/progress/durations.ts'
 import { table } from '../cli/table.ts'
-import { sayRoughly } from '../output/durations.ts'
-import { foldLine, textColumns } from '../plan/wrap.ts'
-import { sayLostLogs } from '../survey/lost-logs.ts'
+import { sayLostLogs } from '../cluster/discovery/lost-logs.ts'
 import { paragraph, sayBackups, sayNightly } from './backup-status.ts'
 import { causeLines } from './causes/say-causes.ts'
 import type { Answer, ClusterStatus } from './cluster-status.ts'

@@ -1,10 +1,10 @@
 // What the pages of `dcosctl status` say of the cluster, for a terminal and for a browser. Pure.
 
-import { sayDeactivated } from '../cluster/agent-standing.ts'
-import { counted, listSome } from '../cluster/list-some.ts'
-import { sayRoughly } from '../output/durations.ts'
-import { sayUnreachable } from '../survey/unreachable-agents.ts'
-import { leads } from '../zookeeper/session/four-letter.ts'
+import { counted, listSome } from '../base/text/list-some.ts'
+import { sayRoughly } from '../cli/progress/durations.ts'
+import { leads } from '../clients/zookeeper/session/four-letter.ts'
+import { sayUnreachable } from '../cluster/discovery/unreachable-agents.ts'
+import { sayDeactivated } from '../plan/facts/agent-standing.ts'
 import { causeMark } from './causes/say-causes.ts'
 import {
   type Agents,

@@ -1,7 +1,8 @@
 // What `dcosctl status` says about each store.
-import { ageOf } from '../config/duration.ts'
-import { mainStore } from '../config/schema.ts'
-import type { StoreState } from '../copies/store-states.ts'
+
+import type { StoreState } from '../backup/copy/store-states.ts'
+import { ageOf } from '../cluster/config/duration.ts'
+import { mainStore } from '../cluster/config/schema.ts'
 import { type Answer, knownNow } from './cluster-status.ts'
 
 /** Without a main store that can't be read: `backupStatus` fails with that. */

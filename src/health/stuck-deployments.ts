@@ -1,9 +1,9 @@
 // Finds deployments that do not end, why, and the last backup before each.
-import type { Deployment } from '../marathon/marathon.ts'
-import { waitingDeployments } from '../marathon/waiting-deployments.ts'
-import { leadingMarathon } from '../survey/marathon.ts'
-import { lastBackupBefore } from '../survey/newest-backup.ts'
-import type { World } from '../world/world.ts'
+import type { Deployment } from '../clients/marathon/marathon.ts'
+import { waitingDeployments } from '../clients/marathon/waiting-deployments.ts'
+import type { World } from '../cluster/context/world.ts'
+import { leadingMarathon } from '../cluster/discovery/marathon.ts'
+import { lastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 
 /** The check, and its limit in minutes. Our own. */
 export const stuckAfter = { id: 'deployments-end', usual: 15 }

@@ -1,9 +1,10 @@
 // Decides whether ZooKeeper has lost much since a backup, as one that came back empty has.
+
+import type { ServerState } from '../clients/zookeeper/session/four-letter.ts'
+import { masterNames, type World } from '../cluster/context/world.ts'
+import { serverState } from '../cluster/discovery/zookeeper-server.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { isFarFewer } from '../store/shrunk.ts'
-import { serverState } from '../survey/zookeeper-server.ts'
-import { masterNames, type World } from '../world/world.ts'
-import type { ServerState } from '../zookeeper/session/four-letter.ts'
 import { type Found, sayMoment } from './causes/cause.ts'
 import type { BackedUpTree, TreeSize } from './tree-size.ts'
 

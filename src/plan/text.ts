@@ -1,5 +1,6 @@
 // Prints a plan in at most 80 columns, fit for a change ticket.
 
+import { textColumns, wrap } from '../base/text/wrap.ts'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { DcosPlan } from './dcos-plan.ts'
@@ -8,7 +9,6 @@ import { sayEstimate } from './estimate.ts'
 import { ranges } from './ranges.ts'
 import { sayTime } from './say-time.ts'
 import type { Gate, LanePart, Part, Rolling } from './types.ts'
-import { textColumns, wrap } from './wrap.ts'
 
 export function planText(plan: DcosPlan): string {
   const lines = [plan.title, `Cluster ${plan.cluster.name}, id ${plan.cluster.id}`, '']

@@ -1,10 +1,10 @@
 // Abandons backups of this workstation that crashed while a service was stopped.
 
 import { because, Failed } from '../base/errors.ts'
+import { NoServer } from '../clients/zookeeper/session/errors.ts'
+import type { World } from '../cluster/context/world.ts'
+import { Claimed, NoClaim } from '../cluster/lock/zookeeper/errors.ts'
 import { listRuns, runsFolder } from '../engine/runs.ts'
-import { Claimed, NoClaim } from '../lock/zookeeper/errors.ts'
-import type { World } from '../world/world.ts'
-import { NoServer } from '../zookeeper/session/errors.ts'
 import { closeJournal } from './close-journal.ts'
 import { abandonRun } from './resume.ts'
 

@@ -1,13 +1,13 @@
 // Finds out what a run that has paused or ended leaves for its operator.
 import { because } from '../base/errors.ts'
+import { adviceOnRunningStep } from '../cluster/context/step-advice.ts'
+import { masterNames, type World } from '../cluster/context/world.ts'
+import { discoverAgents } from '../cluster/discovery/mesos-leader.ts'
+import { findRunningSteps, formatRunningStep, type RunningSteps } from '../cluster/discovery/running-steps.ts'
+import { updateWatchedAgents } from '../cluster/discovery/watched-agents.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import type { NodeName } from '../plan/types.ts'
-import { discoverAgents } from '../survey/mesos-leader.ts'
-import { findRunningSteps, formatRunningStep, type RunningSteps } from '../survey/running-steps.ts'
-import { updateWatchedAgents } from '../survey/watched-agents.ts'
-import { adviceOnRunningStep } from '../world/step-advice.ts'
-import { masterNames, type World } from '../world/world.ts'
 import type { RunResult } from './drive.ts'
 import { findFrozenSettings } from './frozen-settings.ts'
 

@@ -1,16 +1,16 @@
 // "May we upgrade tonight?" Asks once what an upgrade asks before it begins. Changes nothing.
 import { because, DcosctlError, Failed, remedyOf } from '../base/errors.ts'
+import { points } from '../base/text/wrap.ts'
 import type { Report } from '../cli/base-command.ts'
-import { lockHeld, sayLock } from '../lock/held.ts'
-import { readLockAtOnce } from '../lock/session.ts'
+import type { World } from '../cluster/context/world.ts'
+import { newestBackup } from '../cluster/discovery/newest-backup.ts'
+import { lockHeld, sayLock } from '../cluster/lock/held.ts'
+import { readLockAtOnce } from '../cluster/lock/session.ts'
+import { planUpgrade } from '../operations/upgrade/plan.ts'
 import type { Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { offersOverride } from '../plan/override.ts'
 import type { Verdict } from '../plan/types.ts'
-import { points } from '../plan/wrap.ts'
-import { newestBackup } from '../survey/newest-backup.ts'
-import { planUpgrade } from '../upgrade/plan.ts'
-import type { World } from '../world/world.ts'
 import { checkers } from './checks.ts'
 
 export interface Obstacle {

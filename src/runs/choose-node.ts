@@ -1,17 +1,18 @@
 // Chooses the next node of a rolling upgrade or restart.
-import { absentTooLong, clearAbsence } from '../checks/agent-absence.ts'
-import { listSome } from '../cluster/list-some.ts'
-import { byRank, sayLeads } from '../cluster/ranks.ts'
+
+import { listSome } from '../base/text/list-some.ts'
+import { masterNames, type World } from '../cluster/context/world.ts'
+import { findBusyNodes } from '../cluster/discovery/busy-nodes.ts'
+import { whoLeads } from '../cluster/discovery/leaders.ts'
+import { nameOfAgent, readAgents } from '../cluster/discovery/mesos-leader.ts'
+import { formatRunningStep, seeRunningSteps } from '../cluster/discovery/running-steps.ts'
+import { findLostAgents } from '../cluster/discovery/unreachable-agents.ts'
+import { absentTooLong, clearAbsence } from '../cluster/gates/agent-absence.ts'
 import type { Choice, Lanes, Ports } from '../engine/ports.ts'
 import type { Action } from '../plan/actions.ts'
 import type { Check } from '../plan/checks.ts'
+import { byRank, sayLeads } from '../plan/facts/ranks.ts'
 import type { NodeName, Rolling } from '../plan/types.ts'
-import { findBusyNodes } from '../survey/busy-nodes.ts'
-import { whoLeads } from '../survey/leaders.ts'
-import { nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
-import { formatRunningStep, seeRunningSteps } from '../survey/running-steps.ts'
-import { findLostAgents } from '../survey/unreachable-agents.ts'
-import { masterNames, type World } from '../world/world.ts'
 
 export const choose: Ports<Action, Check, World>['choose'] = async (rolling, lanes, world) => {
   switch (rolling.order) {

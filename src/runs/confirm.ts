@@ -1,8 +1,8 @@
 // Asks you to type the cluster's name before a run changes anything.
 
 import { refused } from '../base/errors.ts'
+import { toStderr } from '../base/text/terminal.ts'
 import { askPerson } from '../cli/ask-person.ts'
-import { toStderr } from '../output/terminal.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { planText } from '../plan/text.ts'
 

@@ -1,10 +1,10 @@
 // Finds the run that a command means: the named one, or the latest unfinished one.
 
 import { DcosctlError, refused, wrongUsage } from '../base/errors.ts'
+import { type ConfigFlag, loadConfig } from '../cluster/context/open-store.ts'
 import { DamagedJournal } from '../engine/journal.ts'
 import { type ListedRun, latestUnfinished, readRun, runsFolder } from '../engine/runs.ts'
 import { fold, type RunState } from '../engine/state.ts'
-import { type ConfigFlag, loadConfig } from '../world/open-store.ts'
 
 /** One whose journal can be read. */
 export type KnownRun = Extract<ListedRun, { state: RunState }>

@@ -1,8 +1,8 @@
 // Compares the settings that a run keeps in its plan with the cluster file as it is now.
 import { withoutCredentials } from '../base/without-credentials.ts'
-import { sayDuration } from '../config/duration.ts'
-import type { ClusterFile } from '../config/schema.ts'
-import { patienceOf, seconds } from '../config/time-limits.ts'
+import { sayDuration } from '../cluster/config/duration.ts'
+import type { ClusterFile } from '../cluster/config/schema.ts'
+import { patienceOf, seconds } from '../cluster/config/time-limits.ts'
 import { visitPlan } from '../engine/plan-parts.ts'
 import { isSettled } from '../engine/resume-point.ts'
 import type { RunState } from '../engine/state.ts'

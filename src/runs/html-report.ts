@@ -1,7 +1,8 @@
 // Finds the run that a report is about, and makes the page.
+
+import { runPage } from '../cli/progress/run-page.ts'
 import { readJournal } from '../engine/journal-file.ts'
 import { listRuns, runsFolder } from '../engine/runs.ts'
-import { runPage } from '../output/run-page.ts'
 import { type KnownRun, knownRun } from './find-run.ts'
 import { sayStatus } from './report.ts'
 

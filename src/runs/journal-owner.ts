@@ -2,7 +2,7 @@
 import { lstat, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type DcosctlError, refused } from '../base/errors.ts'
-import { currentUser } from '../config/file-trust.ts'
+import { currentUser } from '../cluster/config/file-trust.ts'
 import { journalPath } from '../engine/journal-file.ts'
 
 /** Folders of dcosctl above the folder of a run: `dcosctl/<cluster>/runs`. */

@@ -1,7 +1,8 @@
 // Says how far a run is, if its journal is on this workstation.
+
+import { runProgress } from '../cli/progress/progress.ts'
 import { readJournal } from '../engine/journal-file.ts'
 import type { ListedRun } from '../engine/runs.ts'
-import { runProgress } from '../output/progress.ts'
 
 /** Undefined for a run of another workstation, or one that is not working on nodes right now. */
 export async function progressHere(listed: ListedRun): Promise<string | undefined> {

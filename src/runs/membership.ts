@@ -1,18 +1,24 @@
 // Compares the agents of a plan with those that Mesos has now.
 import { because } from '../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
+import { registryOf } from '../clients/mesos/registry.ts'
+import type { World } from '../cluster/context/world.ts'
+import {
+  discoverAgents,
+  leadingMesos,
+  type NamedAgent,
+  nameOfAgent,
+  readAgents,
+} from '../cluster/discovery/mesos-leader.ts'
+import { askNode } from '../cluster/discovery/node.ts'
+import { forgetSharedAnswers } from '../cluster/discovery/shared-answer.ts'
+import { findLostAgents, nameOfLostAgent, unreachableAgents } from '../cluster/discovery/unreachable-agents.ts'
 import type { NodeBehind } from '../engine/events.ts'
 import type { Membership, MissingNode } from '../engine/ports.ts'
-import { registryOf } from '../mesos/registry.ts'
 import type { Action, UpgradeScript } from '../plan/actions.ts'
 import type { Baseline, Check } from '../plan/checks.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { rollingsOf } from '../plan/estimate.ts'
-import { discoverAgents, leadingMesos, type NamedAgent, nameOfAgent, readAgents } from '../survey/mesos-leader.ts'
-import { askNode } from '../survey/node.ts'
-import { forgetSharedAnswers } from '../survey/shared-answer.ts'
-import { findLostAgents, nameOfLostAgent, unreachableAgents } from '../survey/unreachable-agents.ts'
-import type { World } from '../world/world.ts'
 
 export const membership: Membership<Action, Check, World> = {
   async findMissing(plan, world) {

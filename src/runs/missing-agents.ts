@@ -1,15 +1,15 @@
 // Says what to do about agents that a run misses, has on hold, or did not know.
 import { DcosctlError } from '../base/errors.ts'
+import { listSome } from '../base/text/list-some.ts'
 import { withoutCredentials } from '../base/without-credentials.ts'
-import { listSome } from '../cluster/list-some.ts'
-import { restartOn } from '../dcos/units.ts'
+import { quoteIfNeeded } from '../clients/ssh/quote.ts'
+import { restartOn } from '../cluster/dcos/units.ts'
 import type { Stop } from '../engine/events.ts'
 import { gateOf } from '../engine/plan-parts.ts'
 import type { RunState } from '../engine/state.ts'
 import { rollingsOf } from '../plan/estimate.ts'
 import { formatAccepted } from '../plan/format-accepted.ts'
 import type { NodeName } from '../plan/types.ts'
-import { quoteIfNeeded } from '../ssh/quote.ts'
 import { explainWarnings } from './upgrade-backups.ts'
 
 const maxNamed = 2

@@ -1,12 +1,13 @@
 // Runs a command that makes a plan: shows it, or asks you and carries it out.
-import { noDeployments } from '../checks/no-deployments.ts'
+
 import type { BaseCommand } from '../cli/base-command.ts'
-import { withWorld } from '../lock/with-world.ts'
+import type { ConfigFlag } from '../cluster/context/open-store.ts'
+import type { World } from '../cluster/context/world.ts'
+import { noDeployments } from '../cluster/gates/no-deployments.ts'
+import { withWorld } from '../cluster/open.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { type PlanJson, planJson } from '../plan/plan-json.ts'
 import { planText } from '../plan/text.ts'
-import type { ConfigFlag } from '../world/open-store.ts'
-import type { World } from '../world/world.ts'
 import { confirmPlan } from './confirm.ts'
 import type { RunFlags } from './drive.ts'
 import { repairIfAgreed } from './repair-if-agreed.ts'

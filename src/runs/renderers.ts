@@ -1,11 +1,11 @@
 // Picks the renderer: the requested one, or `tty` on a terminal and `plain` elsewhere.
 
+import { canRedraw } from '../base/text/terminal.ts'
+import { jsonRenderer } from '../cli/progress/json-renderer.ts'
+import { plainRenderer } from '../cli/progress/plain-renderer.ts'
+import type { Renderer } from '../cli/progress/renderer.ts'
+import { writeTo } from '../cli/progress/write-to.ts'
 import type { ProgressKind } from '../cli/run-flags.ts'
-import { jsonRenderer } from '../output/json-renderer.ts'
-import { plainRenderer } from '../output/plain-renderer.ts'
-import type { Renderer } from '../output/renderer.ts'
-import { canRedraw } from '../output/terminal.ts'
-import { writeTo } from '../output/write-to.ts'
 
 const silent: Renderer = { tell: () => undefined, past: () => undefined, close: async () => undefined }
 
@@ -18,7 +18,7 @@ export async function rendererFor(asked: ProgressKind | undefined, quiet: boolea
     case 'plain':
       return plainRenderer(write)
     case 'tty': {
-      const { screenRenderer } = await import('../output/screen-renderer.ts')
+      const { screenRenderer } = await import('../cli/progress/screen-renderer.ts')
       return screenRenderer(process.stderr)
     }
   }

@@ -1,8 +1,8 @@
 // Offers to repair a node on which an upgrade was cut off, and then continues the run.
 import { askPerson } from '../cli/ask-person.ts'
 import { whoDecides } from '../cli/whoami.ts'
+import type { World } from '../cluster/context/world.ts'
 import { stepOf } from '../engine/plan-parts.ts'
-import type { World } from '../world/world.ts'
 import type { ExplainedRun } from './aftermath.ts'
 import type { RunFlags } from './drive.ts'
 import { knownRun } from './find-run.ts'

@@ -1,9 +1,9 @@
 // Runs `dcosctl upgrade --rehearse`.
 import type { Report } from '../cli/base-command.ts'
+import type { World } from '../cluster/context/world.ts'
 import { isHalt } from '../engine/keep-going.ts'
+import { type RehearsalEnding, reportRehearsal } from '../operations/upgrade/rehearsal/report.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
-import { type RehearsalEnding, reportRehearsal } from '../upgrade/rehearsal/report.ts'
-import type { World } from '../world/world.ts'
 import type { RunFlags } from './drive.ts'
 import { type RunEnding, reportRun } from './report.ts'
 import { startRun } from './start.ts'

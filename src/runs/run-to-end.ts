@@ -1,7 +1,8 @@
 // Picks the run for `run resume` and `run abandon` if you name none.
+
+import type { World } from '../cluster/context/world.ts'
+import { lockHeld } from '../cluster/lock/held.ts'
 import { latestUnfinished, readRun, runsFolder } from '../engine/runs.ts'
-import { lockHeld } from '../lock/held.ts'
-import type { World } from '../world/world.ts'
 
 /**
  * The named run, or one that ended here but still holds the lock because its process died.

@@ -1,16 +1,16 @@
 // Saves plans, and runs saved ones: makes them again from the same options, and compares.
 import { writeFile } from 'node:fs/promises'
 import { because, Failed, hasCode, refused, wrongUsage } from '../base/errors.ts'
-import { readSmallFile } from '../files/small-file.ts'
-import { toStderr } from '../output/terminal.ts'
+import { readSmallFile } from '../base/files/small-file.ts'
+import { toStderr } from '../base/text/terminal.ts'
+import { quoteIfNeeded } from '../clients/ssh/quote.ts'
+import type { World } from '../cluster/context/world.ts'
 import { limitDeletions, planDifferences } from '../plan/compare.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { parsePlan } from '../plan/dcos-plan.ts'
 import { optionsOf } from '../plan/made-from.ts'
 import { listPartNames, omitAddedSteps } from '../plan/older-plans.ts'
 import type { MadeFrom } from '../plan/types.ts'
-import { quoteIfNeeded } from '../ssh/quote.ts'
-import type { World } from '../world/world.ts'
 
 /** Never replaces a file, which may belong to a change ticket. @throws DcosctlError USAGE */
 export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
@@ -127,10 +127,10 @@ const mostShown = 10
 async function planFrom(world: World, from: MadeFrom, saved: DcosPlan): Promise<DcosPlan> {
   const { accepted } = saved
   if (from.command === 'restore') {
-    const { planRestoreFrom } = await import('../restore/plan-restore.ts')
+    const { planRestoreFrom } = await import('../operations/restore/plan-restore.ts')
     return planRestoreFrom(world, from, accepted)
   }
-  const { planUpgrade } = await import('../upgrade/plan.ts')
+  const { planUpgrade } = await import('../operations/upgrade/plan.ts')
   const { whoami } = await import('../cli/whoami.ts')
   // A plan of a release before 0.4, or of another cluster file, does not touch the bootstrap host.
   const withoutBundle = !listPartNames(saved).has('serve-bundle')

@@ -1,6 +1,6 @@
 // Says what an unfinished reinstallation or upgrade leaves behind, and how to go on without its run.
 import { emptyMachine } from '../../runbooks/reinstall.ts'
-import { keptIn } from '../dcos/install-script.ts'
+import { keptIn } from '../cluster/dcos/install-script.ts'
 import type { RunState } from '../engine/state.ts'
 import { type Action, action } from '../plan/actions.ts'
 import { notes } from '../plan/words.ts'

@@ -1,11 +1,11 @@
 // Names the run that holds the lock if a list of runs lacks it.
 
 import { because } from '../base/errors.ts'
+import { points, textColumns, wrap } from '../base/text/wrap.ts'
+import type { World } from '../cluster/context/world.ts'
+import { adviceOnOtherCluster, lockAdvice, workstationFor } from '../cluster/lock/advice.ts'
+import { type LockHeld, lockHeld, sayLock } from '../cluster/lock/held.ts'
 import type { ListedRun } from '../engine/runs.ts'
-import { adviceOnOtherCluster, lockAdvice, workstationFor } from '../lock/advice.ts'
-import { type LockHeld, lockHeld, sayLock } from '../lock/held.ts'
-import { points, textColumns, wrap } from '../plan/wrap.ts'
-import type { World } from '../world/world.ts'
 
 export interface UnlistedLock {
   /** Lines to print below the list. */

@@ -1,12 +1,12 @@
 // Waits for another active run, or skips the backup, if you asked for that.
 import { setTimeout as pause } from 'node:timers/promises'
 import { DcosctlError, Failed } from '../base/errors.ts'
-import { sayDuration } from '../config/duration.ts'
-import { busyRun } from '../lock/explain-outage.ts'
-import { refuseWhileBusy } from '../lock/session.ts'
-import { Busy, Claimed } from '../lock/zookeeper/errors.ts'
-import { isOutage } from '../survey/outage.ts'
-import type { World } from '../world/world.ts'
+import { sayDuration } from '../cluster/config/duration.ts'
+import type { World } from '../cluster/context/world.ts'
+import { isOutage } from '../cluster/discovery/outage.ts'
+import { busyRun } from '../cluster/lock/explain-outage.ts'
+import { refuseWhileBusy } from '../cluster/lock/session.ts'
+import { Busy, Claimed } from '../cluster/lock/zookeeper/errors.ts'
 import { releasingLeftovers } from './own-leftovers.ts'
 
 /** What to do while another run is changing the cluster. */

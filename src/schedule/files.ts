@@ -1,6 +1,7 @@
 // Writes a schedule as a crontab or as systemd units. Pure.
 
 import type { CronExpression } from '../formats/cron-expression.ts'
+import { hangsAfterHours } from '../runs/backup/previous-backup.ts'
 import {
   cronCommand,
   NotForSchedule,
@@ -11,7 +12,6 @@ import {
   wordsOf,
 } from './line.ts'
 import { marked, type ScheduleFacts } from './managed-file.ts'
-import { hangsAfterHours } from './nightly/previous-backup.ts'
 import { onCalendar } from './on-calendar.ts'
 
 export interface Schedule {

@@ -1,8 +1,8 @@
 // Writes and activates the files of a schedule, or restores the previous ones.
 import { rm } from 'node:fs/promises'
 import { because, DcosctlError } from '../base/errors.ts'
+import { writeWhole } from '../base/files/whole-file.ts'
 import { toOperatorError } from '../cli/operator-error.ts'
-import { writeWhole } from '../files/whole-file.ts'
 import type { ScheduleFile } from './files.ts'
 import { seeFile } from './managed-file.ts'
 

@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { refused } from '../base/errors.ts'
-import { syncFolder } from '../files/whole-file.ts'
+import { syncFolder } from '../base/files/whole-file.ts'
 import { confirm } from '../runs/confirm.ts'
 import { unitName } from './files.ts'
 import type { Asking } from './install.ts'

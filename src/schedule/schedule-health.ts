@@ -1,11 +1,11 @@
 // Checks whether scheduled backups succeed, by the latest one and by their age. Pure.
 
-import { ageOf } from '../config/duration.ts'
+import { ageOf } from '../cluster/config/duration.ts'
 import { previousRuns } from '../formats/cron-expression.ts'
+import { type Newest, whyNone } from '../runs/backup/newest-good.ts'
+import type { PreviousState } from '../runs/backup/previous-backup.ts'
+import type { LastBackup } from '../runs/backup/record.ts'
 import type { ScheduleFacts } from './managed-file.ts'
-import { type Newest, whyNone } from './nightly/newest-good.ts'
-import type { PreviousState } from './nightly/previous-backup.ts'
-import type { LastBackup } from './nightly/record.ts'
 
 export interface ScheduleProblem {
   readonly what: string

@@ -1,10 +1,10 @@
 // Answers `backup schedule`: shows a schedule, or installs it.
 
 import type { Report } from '../cli/base-command.ts'
-import { requireRecipients } from '../config/age-recipient.ts'
-import { clusterFilePlaces, loadClusterFile } from '../config/load.ts'
+import { requireRecipients } from '../cluster/config/age-recipient.ts'
+import { clusterFilePlaces, loadClusterFile } from '../cluster/config/load.ts'
+import type { ConfigFlag } from '../cluster/context/open-store.ts'
 import { nextRuns } from '../formats/cron-expression.ts'
-import type { ConfigFlag } from '../world/open-store.ts'
 import { accountOf } from './account.ts'
 import type { ScheduleFile } from './files.ts'
 import { installSchedule, schedulePreview } from './install.ts'

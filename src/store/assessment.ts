@@ -1,6 +1,7 @@
 // The one place that says whether a backup is good, what it can restore, and why not. Pure.
-import type { Absent } from '../cluster/facts.ts'
-import { listSome } from '../cluster/list-some.ts'
+
+import { listSome } from '../base/text/list-some.ts'
+import type { Absent } from '../plan/facts/facts.ts'
 import { gapsOf } from './gaps.ts'
 import type { Manifest } from './manifest.ts'
 import { type Dating, datedByName } from './order.ts'

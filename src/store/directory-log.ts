@@ -1,6 +1,6 @@
 // Writes the requests to a directory to the debug log.
 import { basename } from 'node:path'
-import { formatForLog, type LoggedOperation, logged, logOperation } from '../output/debug-log.ts'
+import { formatForLog, type LoggedOperation, logged, logOperation } from '../base/debug-log.ts'
 import type { Store } from './store.ts'
 
 export function withDebugLog(store: Store): Store {

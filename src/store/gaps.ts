@@ -1,8 +1,8 @@
 // Says what the cluster had and a backup lacks. Pure.
 import { withoutLineBreaks } from '../base/line-breaks.ts'
-import type { Absent } from '../cluster/facts.ts'
-import { listAll } from '../cluster/list-some.ts'
-import { genconfServe, hasNone, noBootstrapHost } from '../cluster/omissions.ts'
+import { listAll } from '../base/text/list-some.ts'
+import type { Absent } from '../plan/facts/facts.ts'
+import { genconfServe, hasNone, noBootstrapHost } from '../plan/facts/omissions.ts'
 import type { Manifest } from './manifest.ts'
 
 /** apache/zookeeper `EphemeralType.java`: clients see no owner of these. */

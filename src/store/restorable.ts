@@ -1,6 +1,6 @@
 // What a backup could restore by its manifest alone. Commands ask `assessment.ts`, which adds the other evidence. Pure.
 import { z } from 'zod'
-import { listSome } from '../cluster/list-some.ts'
+import { listSome } from '../base/text/list-some.ts'
 import { type BackupObject, hasKind, type Manifest, type ObjectOf } from './manifest.ts'
 
 /** The values of `restore --only`. */

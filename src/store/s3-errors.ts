@@ -1,6 +1,6 @@
 // Explains errors of S3 servers and of the network.
 import { Failed } from '../base/errors.ts'
-import { NoWayOut } from '../http/outbound.ts'
+import { NoWayOut } from '../clients/http/outbound.ts'
 import { StoreError } from './store.ts'
 
 export interface S3Place {

@@ -1,6 +1,6 @@
 // Writes each request to S3 to the debug log, retries included. Its URL and headers stay out.
 import type { S3Client } from '@aws-sdk/client-s3'
-import { formatForLog, logOperation } from '../output/debug-log.ts'
+import { formatForLog, logOperation } from '../base/debug-log.ts'
 
 interface Answered {
   readonly $metadata?: { readonly httpStatusCode?: number }

@@ -3,7 +3,7 @@
 import { createHash, getFips } from 'node:crypto'
 import type { S3Client, StorageClass } from '@aws-sdk/client-s3'
 import type { Secret } from '../base/secret.ts'
-import { agentFor, type Outbound } from '../http/outbound.ts'
+import { agentFor, type Outbound } from '../clients/http/outbound.ts'
 import { logRequests } from './s3-log.ts'
 import { retrying, type S3Patience, usualPatience } from './s3-retry.ts'
 import type * as sdk from './s3-sdk.ts'

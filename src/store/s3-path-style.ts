@@ -1,8 +1,8 @@
 // Finds out whether the bucket goes into the host name or into the path.
 import { isIP } from 'node:net'
 import { hasCode } from '../base/errors.ts'
-import { connectOutbound, type Outbound } from '../http/outbound.ts'
-import { destinationOf } from '../http/proxy-variables.ts'
+import { connectOutbound, type Outbound } from '../clients/http/outbound.ts'
+import { destinationOf } from '../clients/http/proxy-variables.ts'
 import type { S3Options } from './s3-options.ts'
 
 /** The host name comes first, because some servers refuse the path. */

@@ -1,7 +1,7 @@
 // A store in an S3 bucket, at Amazon or any compatible server.
 
 import { randomBytes } from 'node:crypto'
-import { type Outbound, usualOutbound } from '../http/outbound.ts'
+import { type Outbound, usualOutbound } from '../clients/http/outbound.ts'
 import { collected, measured } from './bytes.ts'
 import { deleteObjects, lockOfObject } from './s3-delete.ts'
 import { isDenied, isNotImplemented, type S3Place, s3Error } from './s3-errors.ts'

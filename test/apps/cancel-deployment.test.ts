@@ -1,6 +1,6 @@
 // Which deployment `apps cancel` takes.
 import { expect, test } from 'vitest'
-import { planCancel } from '../../src/apps/cancel-deployment.ts'
+import { planCancel } from '../../src/operations/apps/cancel-deployment.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 function plan(named: string) {

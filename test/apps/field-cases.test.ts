@@ -3,10 +3,10 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readAppFiles } from '../../src/apps/app-sources.ts'
-import { diffSources } from '../../src/apps/diff.ts'
-import { lintFiles } from '../../src/apps/lint/command.ts'
-import { dependenciesFirst } from '../../src/cluster/dependencies.ts'
+import { readAppFiles } from '../../src/operations/apps/app-sources.ts'
+import { diffSources } from '../../src/operations/apps/diff.ts'
+import { lintFiles } from '../../src/operations/apps/lint/command.ts'
+import { dependenciesFirst } from '../../src/plan/facts/dependencies.ts'
 import { scratch } from '../scratch.ts'
 
 const fixture = (name: string) => join(import.meta.dirname, '../fixtures/app-files', name)

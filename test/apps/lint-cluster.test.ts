@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { lintInCluster } from '../../src/apps/lint/command.ts'
+import { lintInCluster } from '../../src/operations/apps/lint/command.ts'
 import { fakeMarathon, withServices } from '../fake-apps.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'

@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { lintFiles } from '../../src/apps/lint/command.ts'
+import { lintFiles } from '../../src/operations/apps/lint/command.ts'
 import { scratch } from '../scratch.ts'
 
 const app = (id: string) =>

@@ -1,7 +1,7 @@
 // How `apps lint` shows where a finding is.
 import { expect, test } from 'vitest'
-import type { LintFinding } from '../../src/apps/lint/lint.ts'
-import { lintText, sarif } from '../../src/apps/lint/report.ts'
+import type { LintFinding } from '../../src/operations/apps/lint/lint.ts'
+import { lintText, sarif } from '../../src/operations/apps/lint/report.ts'
 
 const finding = (more: Partial<LintFinding>): LintFinding => ({
   rule: 'image-latest',

@@ -2,10 +2,10 @@
 
 import { expect, test } from 'vitest'
 import { stringify } from 'yaml'
-import { parseDefinitions } from '../../src/apps/files.ts'
-import { noExceptions } from '../../src/apps/lint/exceptions.ts'
-import { lint } from '../../src/apps/lint/lint.ts'
-import { rules } from '../../src/apps/lint/rules/index.ts'
+import { parseDefinitions } from '../../src/operations/apps/files.ts'
+import { noExceptions } from '../../src/operations/apps/lint/exceptions.ts'
+import { lint } from '../../src/operations/apps/lint/lint.ts'
+import { rules } from '../../src/operations/apps/lint/rules/index.ts'
 import { recordedSettings } from '../marathon/recordings.ts'
 import { shapes } from './published-shapes.ts'
 

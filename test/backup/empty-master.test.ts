@@ -1,12 +1,12 @@
 // A master whose disk was replaced counts as one that is down. A machine of another cluster does not.
 import { expect, test } from 'vitest'
-import { planOfWay } from '../../src/backup/ways.ts'
-import { nodeScript } from '../../src/dcos/node.ts'
+import { planOfWay } from '../../src/backup/create/ways.ts'
+import type { Host } from '../../src/clients/ssh/host.ts'
+import { checkIdentity } from '../../src/cluster/context/open.ts'
+import type { World } from '../../src/cluster/context/world.ts'
+import { nodeScript } from '../../src/cluster/dcos/node.ts'
+import { provesDown } from '../../src/cluster/discovery/outage.ts'
 import { planText } from '../../src/plan/text.ts'
-import type { Host } from '../../src/ssh/host.ts'
-import { provesDown } from '../../src/survey/outage.ts'
-import { checkIdentity } from '../../src/world/open.ts'
-import type { World } from '../../src/world/world.ts'
 import type { FakeNode } from '../fake-node.ts'
 import { fakeWorld } from '../fake-world.ts'
 

@@ -1,6 +1,6 @@
 // The backup that a command is about, by its name or as the newest one.
 import { expect, test } from 'vitest'
-import { chosenName, readableBackup } from '../../src/backup/find-backup.ts'
+import { chosenName, readableBackup } from '../../src/backup/read/find-backup.ts'
 import type { Store } from '../../src/store/store.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { cluster, freshStore, writeSample } from '../store/sample-backup.ts'

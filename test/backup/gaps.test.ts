@@ -1,8 +1,8 @@
 // A backup that lacks something says so, and does not push out the last one that has it.
 
 import { expect, test } from 'vitest'
-import { decideRetention } from '../../src/prune/decide.ts'
-import { copyAndReview } from '../../src/schedule/nightly/shortfall.ts'
+import { decideRetention } from '../../src/backup/prune/decide.ts'
+import { copyAndReview } from '../../src/runs/backup/shortfall.ts'
 import { gapsOf } from '../../src/store/gaps.ts'
 import type { Manifest } from '../../src/store/manifest.ts'
 import { fakeWorld } from '../fake-world.ts'

@@ -1,8 +1,8 @@
 // The words of `backup list` and `backup remove` about complete backups.
 import { afterEach, expect, test, vi } from 'vitest'
-import { backupTable } from '../../src/backup/report.ts'
-import { planRemove } from '../../src/prune/plan-remove.ts'
-import { catalogOf } from '../../src/survey/newest-backup.ts'
+import { planRemove } from '../../src/backup/prune/plan-remove.ts'
+import { backupTable } from '../../src/backup/read/report.ts'
+import { catalogOf } from '../../src/cluster/discovery/newest-backup.ts'
 import { nightlyStore } from '../histories/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())

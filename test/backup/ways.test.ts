@@ -3,9 +3,9 @@
 
 import { expect, test } from 'vitest'
 import { troubleNotes } from '../../runbooks/backup.ts'
-import { planOfWay } from '../../src/backup/ways.ts'
+import { planOfWay } from '../../src/backup/create/ways.ts'
+import { SshConnectionLost } from '../../src/clients/ssh/errors.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
-import { SshConnectionLost } from '../../src/ssh/errors.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 
 const options = { store: '/backups', encryption: 'none' as const }

@@ -1,7 +1,7 @@
 // Restoring znodes through ZooKeeper's API: how many a second, and how quickly gaps in sequence numbers are closed. Usage: api-restore.bench.ts [ZNODES]
 
-import { WantedCollector } from '../../src/restore/subtree/wanted.ts'
-import { openBatchClient } from '../../src/zookeeper/batch/client.ts'
+import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
+import { WantedCollector } from '../../src/operations/restore/subtree/wanted.ts'
 import { benchTree, restoreAll } from './bench-tree.ts'
 import { dialPort } from './dial-port.ts'
 import { figure, target } from './report.ts'

@@ -2,9 +2,9 @@
 // What is left out is constant: the plan, the claim, the questions to the living server.
 
 import { decodeWhileCopying } from '../../src/backup/objects/decode-while-copying.ts'
+import { defaultKeepalive, openHosts } from '../../src/clients/ssh/hosts.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { zookeeperCopyScript } from '../../src/formats/zookeeper/hot-copy.ts'
-import { defaultKeepalive, openHosts } from '../../src/ssh/hosts.ts'
 import { backupWriter } from '../../src/store/backup-writer.ts'
 import { contentOf } from '../store/content-of.ts'
 import { benchStore, cluster, readSettings } from './bench-store.ts'

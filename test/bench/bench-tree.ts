@@ -1,8 +1,8 @@
 // The tree that is walked and restored for measuring: groups of 100, data of 200 bytes, as a service's task state may look.
 
-import { restore } from '../../src/restore/subtree/restore.ts'
-import { type Wanted, WantedCollector } from '../../src/restore/subtree/wanted.ts'
-import type { BatchClient } from '../../src/zookeeper/batch/client.ts'
+import type { BatchClient } from '../../src/clients/zookeeper/batch/client.ts'
+import { restore } from '../../src/operations/restore/subtree/restore.ts'
+import { type Wanted, WantedCollector } from '../../src/operations/restore/subtree/wanted.ts'
 
 export const top = '/bench'
 const perGroup = 100

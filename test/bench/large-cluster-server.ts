@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import ssh2, { type Connection, type ServerChannel } from 'ssh2'
 import { stringify } from 'yaml'
-import type { ServiceAnswer } from '../../src/http/service.ts'
+import type { ServiceAnswer } from '../../src/clients/http/service.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { hasKeyAlready } from '../signing.ts'
 import { makeKey } from '../ssh/keys.ts'
@@ -146,7 +146,7 @@ async function speakHttp(channel: Duplex, address: string, port: number): Promis
   channel.end(body)
 }
 
-/** The protocol of src/ssh/framing.ts, without a shell. */
+/** The protocol of src/clients/ssh/framing.ts, without a shell. */
 function runScript(channel: ServerChannel, address: string, command: string): void {
   const token = command.trim().split(' ').at(-1) ?? ''
   for (const stream of [channel, channel.stderr]) stream.write(`\n${token} ready\n`)

@@ -1,9 +1,9 @@
 // Writes many small signed backups into the bucket of the cluster file. Usage: many-backups-once.ts COUNT
 import { mapParallel } from '../../src/base/parallel.ts'
+import { loadConfig, openStore } from '../../src/cluster/context/open-store.ts'
 import { newRunName } from '../../src/engine/runs.ts'
 import { backupWriter } from '../../src/store/backup-writer.ts'
 import { once } from '../../src/store/bytes.ts'
-import { loadConfig, openStore } from '../../src/world/open-store.ts'
 import { ownKey } from '../signing.ts'
 import { contentOf } from '../store/content-of.ts'
 

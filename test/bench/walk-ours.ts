@@ -1,6 +1,6 @@
 // Walks with dcosctl's own pipeline. Prints znodes, milliseconds, and the round trip of one small request before. Usage: walk-ours.ts PORT PATH
-import { openBatchClient } from '../../src/zookeeper/batch/client.ts'
-import { walkZnodes } from '../../src/zookeeper/walk/walk.ts'
+import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
+import { walkZnodes } from '../../src/clients/zookeeper/walk/walk.ts'
 import { dialPort } from './dial-port.ts'
 
 const [port, top] = process.argv.slice(2)

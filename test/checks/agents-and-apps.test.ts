@@ -1,8 +1,8 @@
 // What the checks of agents, apps and the comparison with before tell apart.
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { readAgents } from '../../src/cluster/discovery/mesos-leader.ts'
 import type { Check } from '../../src/plan/checks.ts'
 import { checkers } from '../../src/runs/checks.ts'
-import { readAgents } from '../../src/survey/mesos-leader.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { verdictOf } from './verdict.ts'
 

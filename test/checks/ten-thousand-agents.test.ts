@@ -1,9 +1,9 @@
 // Simulated: a fake world of ten thousand agents. What is decided from their list never compares each with each.
 
 import { expect, test } from 'vitest'
+import { discoverAgents } from '../../src/cluster/discovery/mesos-leader.ts'
 import { rolling } from '../../src/plan/words.ts'
 import { choose } from '../../src/runs/choose-node.ts'
-import { discoverAgents } from '../../src/survey/mesos-leader.ts'
 import { countWork } from '../count-work.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { verdictOf } from './verdict.ts'

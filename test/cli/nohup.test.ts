@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readSecret } from '../../src/config/secret-source.ts'
+import { readSecret } from '../../src/cluster/config/secret-source.ts'
 import { fixture } from '../formats/zookeeper/fixtures.ts'
 
 const launcher = join(import.meta.dirname, '../../bin/dcosctl')

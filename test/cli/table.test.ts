@@ -1,7 +1,7 @@
 // Tables: what does not fit wraps within its column, and colours take no room.
 import { expect, test } from 'vitest'
+import { escapeControls, paint } from '../../src/base/text/terminal.ts'
 import { table } from '../../src/cli/table.ts'
-import { escapeControls, paint } from '../../src/output/terminal.ts'
 
 test('a long cell wraps within its column, and a word longer than that is broken, not lost', () => {
   const digest = 'ab'.repeat(32)

@@ -1,8 +1,8 @@
 // What the numbers of znodes prove, and what they don't while ZooKeeper writes.
 
 import { expect, test } from 'vitest'
-import { type CountRound, compareCounts } from '../../src/cluster/compare-counts.ts'
-import { disagree, findOddMembers } from '../../src/cluster/member-comparison.ts'
+import { type CountRound, compareCounts } from '../../src/plan/facts/compare-counts.ts'
+import { disagree, findOddMembers } from '../../src/plan/facts/member-comparison.ts'
 import fc from '../fast-check.ts'
 
 const voters = ['m1', 'm2', 'm3']

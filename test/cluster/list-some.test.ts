@@ -1,6 +1,6 @@
 // Lists of nodes are short enough to be read.
 import { expect, test } from 'vitest'
-import { listSome } from '../../src/cluster/list-some.ts'
+import { listSome } from '../../src/base/text/list-some.ts'
 
 test('up to five are named, more are counted', () => {
   expect(listSome([])).toBe('')

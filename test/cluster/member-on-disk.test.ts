@@ -1,6 +1,6 @@
 // Which member's disk is read while ZooKeeper has no quorum: the one that would win an election.
 import { expect, test } from 'vitest'
-import { compareForElection, type MemberOnDisk } from '../../src/cluster/member-on-disk.ts'
+import { compareForElection, type MemberOnDisk } from '../../src/plan/facts/member-on-disk.ts'
 
 const order = (members: readonly MemberOnDisk[]) => members.toSorted(compareForElection).map(({ name }) => name)
 

@@ -1,8 +1,8 @@
 // The order in which masters go down, and how it is said.
 
 import { expect, test } from 'vitest'
-import type { Leads } from '../../src/cluster/facts.ts'
-import { byRank, compareNames, sayLeads } from '../../src/cluster/ranks.ts'
+import type { Leads } from '../../src/plan/facts/facts.ts'
+import { byRank, compareNames, sayLeads } from '../../src/plan/facts/ranks.ts'
 import fc from '../fast-check.ts'
 
 const what = fc.subarray<Leads>(['zookeeper', 'marathon', 'mesos'])

@@ -1,6 +1,6 @@
 // Makes runbooks/cluster-file.schema.json, the cluster file's schema for editors, with a sentence for each key.
 import { z } from 'zod'
-import { clusterFileSchema, ensembleFileSchema } from '../../src/config/schema.ts'
+import { clusterFileSchema, ensembleFileSchema } from '../../src/cluster/config/schema.ts'
 
 /** By the path of a key, or by its name where it means the same everywhere. */
 const descriptions: Readonly<Record<string, string>> = {

@@ -3,9 +3,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { parseDuration, sayDuration } from '../../src/config/duration.ts'
-import { clusterFilePlaces, loadClusterFile, type Mistake, parseClusterFile } from '../../src/config/load.ts'
-import { readSecret } from '../../src/config/secret-source.ts'
+import { parseDuration, sayDuration } from '../../src/cluster/config/duration.ts'
+import { clusterFilePlaces, loadClusterFile, type Mistake, parseClusterFile } from '../../src/cluster/config/load.ts'
+import { readSecret } from '../../src/cluster/config/secret-source.ts'
 
 const good = `cluster: { name: orchard, id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0 }
 masters:

@@ -2,7 +2,7 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { parseClusterFile } from '../../src/config/load.ts'
+import { parseClusterFile } from '../../src/cluster/config/load.ts'
 import { countWork } from '../count-work.ts'
 
 const head = 'cluster: { name: orchard, id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0 }\n'

@@ -2,7 +2,7 @@
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { openSigning } from '../../src/config/signing.ts'
+import { openSigning } from '../../src/cluster/config/signing.ts'
 import { publicKeyText } from '../../src/formats/ssh-key.ts'
 import { scratch } from '../scratch.ts'
 import { ownKey, strangersKey } from '../signing.ts'

@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { copyMissing } from '../../src/copies/copy.ts'
+import { copyMissing } from '../../src/backup/copy/copy.ts'
 import { ensemblePage, ensembleStatus } from '../../src/health/ensemble-status.ts'
 import { nameOn, site, takeAway, unmount } from './nights.ts'
 

@@ -1,8 +1,8 @@
 // A bucket with versions whose keys were all deleted still has the backups, and every command says so.
 // @module-tag slow
 import { expect, test } from 'vitest'
-import { assessedBackup } from '../../src/backup/find-backup.ts'
-import { backupList } from '../../src/copies/list.ts'
+import { backupList } from '../../src/backup/copy/list.ts'
+import { assessedBackup } from '../../src/backup/read/find-backup.ts'
 import { backupStatus, sayBackups } from '../../src/health/backup-status.ts'
 import { runHealthChecks, selectChecks } from '../../src/health/check.ts'
 import { fakeWorld } from '../fake-world.ts'

@@ -1,7 +1,7 @@
 // A host without DC/OS is recognized by its addresses, whichever `hostname` it has.
 import { expect, test } from 'vitest'
-import { nodeScript, readNode } from '../../src/dcos/node.ts'
-import { processesScript } from '../../src/ensemble/processes.ts'
+import { nodeScript, readNode } from '../../src/cluster/dcos/node.ts'
+import { processesScript } from '../../src/cluster/ensemble/processes.ts'
 import { scratch } from '../scratch.ts'
 import { localShell } from '../ssh/local-shell.ts'
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { agentSettingsScript, settingsAfterStart } from '../../src/dcos/agent-settings.ts'
+import { agentSettingsScript, settingsAfterStart } from '../../src/cluster/dcos/agent-settings.ts'
 import { scratch } from '../scratch.ts'
 
 /** `shows`: what systemctl puts before the name of a file. */

@@ -1,6 +1,6 @@
 // What the check runner's answers mean: only checks that ran and passed are well.
 import { describe, expect, test } from 'vitest'
-import { failedChecks, hasChecks } from '../../src/dcos/check-runner.ts'
+import { failedChecks, hasChecks } from '../../src/cluster/dcos/check-runner.ts'
 
 const passed = JSON.stringify({
   status: 0,

@@ -1,7 +1,7 @@
 // What counts as a change of config.yaml.
 import { expect, test } from 'vitest'
 import { DcosctlError } from '../../src/base/errors.ts'
-import { changedSettings, readSettings } from '../../src/dcos/config-yaml.ts'
+import { changedSettings, readSettings } from '../../src/cluster/dcos/config-yaml.ts'
 import fc from '../fast-check.ts'
 
 const onNode = `"aws_secret_access_key": |-

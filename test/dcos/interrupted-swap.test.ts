@@ -5,7 +5,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { swapFunctions } from '../../src/dcos/interrupted-swap.ts'
+import { swapFunctions } from '../../src/cluster/dcos/interrupted-swap.ts'
 import { scratch } from '../scratch.ts'
 
 const dcos = 'opt/mesosphere'

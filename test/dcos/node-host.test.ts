@@ -1,8 +1,8 @@
 // What a node's host says of itself, as the script prints it on real ones.
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
-import { missingRequirements } from '../../src/dcos/host-complaints.ts'
-import { nodeHostScript, readNodeHost } from '../../src/dcos/node-host.ts'
+import { missingRequirements } from '../../src/cluster/dcos/host-complaints.ts'
+import { nodeHostScript, readNodeHost } from '../../src/cluster/dcos/node-host.ts'
 
 /** A certificate made for this test; the script turns line breaks into spaces. */
 const certificate = [

@@ -1,7 +1,7 @@
 // What a node says of itself, and how it may differ from the one that is meant.
 import { describe, expect, test } from 'vitest'
-import { identityProblems, readNode } from '../../src/dcos/node.ts'
-import { versionsOfScript } from '../../src/dcos/upgrade-script.ts'
+import { identityProblems, readNode } from '../../src/cluster/dcos/node.ts'
+import { versionsOfScript } from '../../src/cluster/dcos/upgrade-script.ts'
 
 const id = '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0'
 const master = {

@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { nodeScript, readNode } from '../../src/dcos/node.ts'
-import { hostBasicsScript, readNodeHost } from '../../src/dcos/node-host.ts'
+import { nodeScript, readNode } from '../../src/cluster/dcos/node.ts'
+import { hostBasicsScript, readNodeHost } from '../../src/cluster/dcos/node-host.ts'
 import { scratch } from '../scratch.ts'
 import { localShell } from '../ssh/local-shell.ts'
 

@@ -1,6 +1,6 @@
 // Which upgrades are documented, spot by spot along the whole table; the edges of every range, and the releases nobody is to install.
 import { describe, expect, test } from 'vitest'
-import { releasesBetween, upgradePath } from '../../src/dcos/upgrade-paths.ts'
+import { releasesBetween, upgradePath } from '../../src/cluster/dcos/upgrade-paths.ts'
 
 /** From the upgrading pages of mesosphere/dcos-docs-site: for each row of the table what it allows last, and what it just does not. */
 const rows: readonly (readonly [from: string, allows: readonly string[], notAny: readonly string[]])[] = [

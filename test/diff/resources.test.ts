@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readFlags, readMarathon, readMetronome, readRegistry } from '../../src/diff/read-resources.ts'
-import { diffResources, notCompared } from '../../src/diff/resources.ts'
+import { readFlags, readMarathon, readMetronome, readRegistry } from '../../src/backup/diff/read-resources.ts'
+import { diffResources, notCompared } from '../../src/backup/diff/resources.ts'
 
 const app = (id: string, more: object = {}) => ({
   id,

@@ -1,6 +1,6 @@
 // Which backup a side of a comparison is read from.
 import { expect, test } from 'vitest'
-import { backupSource } from '../../src/diff/sources.ts'
+import { backupSource } from '../../src/backup/diff/sources.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { backup, cluster, freshStore, writeSample } from '../store/sample-backup.ts'
 

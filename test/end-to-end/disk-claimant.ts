@@ -3,9 +3,9 @@
 
 import { because } from '../../src/base/errors.ts'
 import { whoami } from '../../src/cli/whoami.ts'
-import { takeDiskClaim } from '../../src/lock/disks/claim.ts'
-import { withWorld } from '../../src/lock/with-world.ts'
-import { loadConfig } from '../../src/world/open-store.ts'
+import { loadConfig } from '../../src/cluster/context/open-store.ts'
+import { takeDiskClaim } from '../../src/cluster/lock/disks/claim.ts'
+import { withWorld } from '../../src/cluster/open.ts'
 
 const [run = ''] = process.argv.slice(2)
 const { cluster } = await loadConfig({})

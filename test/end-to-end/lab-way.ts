@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { keysFor, parseKnownHosts } from '../../src/ssh/known-hosts.ts'
+import { keysFor, parseKnownHosts } from '../../src/clients/ssh/known-hosts.ts'
 import type { Lab } from '../lab/lab.ts'
 
 export interface LabWay {

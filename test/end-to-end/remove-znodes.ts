@@ -2,9 +2,9 @@
 // Usage: remove-znodes.ts HOST PORT PATH
 import { connect } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { openBatchClient } from '../../src/zookeeper/batch/client.ts'
-import { op } from '../../src/zookeeper/batch/protocol.ts'
-import { walkZnodes } from '../../src/zookeeper/walk/walk.ts'
+import { openBatchClient } from '../../src/clients/zookeeper/batch/client.ts'
+import { op } from '../../src/clients/zookeeper/batch/protocol.ts'
+import { walkZnodes } from '../../src/clients/zookeeper/walk/walk.ts'
 
 const [host, port, top] = process.argv.slice(2)
 if (!host || !port || !top) throw new Error('usage: remove-znodes.ts HOST PORT PATH')

@@ -1,6 +1,6 @@
 // What `check` finds in an ensemble.
 import { expect, test } from 'vitest'
-import { complainOfRelease } from '../../src/ensemble/releases.ts'
+import { complainOfRelease } from '../../src/cluster/ensemble/releases.ts'
 import { runHealthChecks, selectChecks } from '../../src/health/check.ts'
 import { type FakeEnsemble, type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 

@@ -1,10 +1,10 @@
 // Fake hosts of an ensemble: files, one process and the answer to `srvr`. The lab has the real ones.
 import { Duplex } from 'node:stream'
-import { ensembleFileSchema } from '../../src/config/schema.ts'
-import { processesScript } from '../../src/ensemble/processes.ts'
-import { PortClosed } from '../../src/ssh/errors.ts'
-import type { Host, ScriptResult } from '../../src/ssh/host.ts'
-import type { World } from '../../src/world/world.ts'
+import { PortClosed } from '../../src/clients/ssh/errors.ts'
+import type { Host, ScriptResult } from '../../src/clients/ssh/host.ts'
+import { ensembleFileSchema } from '../../src/cluster/config/schema.ts'
+import type { World } from '../../src/cluster/context/world.ts'
+import { processesScript } from '../../src/cluster/ensemble/processes.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 export const usualProcess = {

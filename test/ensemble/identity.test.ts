@@ -1,10 +1,10 @@
 // The right machine has the myid, the members and the folders of the cluster file.
 
 import { describe, expect, test } from 'vitest'
-import { requireMember } from '../../src/ensemble/identity.ts'
+import { memberNamed } from '../../src/cluster/context/kind.ts'
+import { requireMember } from '../../src/cluster/ensemble/identity.ts'
 import { parseProperties, serverLines } from '../../src/formats/zookeeper/zoo-cfg.ts'
-import { isMemberOf } from '../../src/init/ensemble.ts'
-import { memberNamed } from '../../src/world/kind.ts'
+import { isMemberOf } from '../../src/operations/init/ensemble.ts'
 import { type FakeMember, fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 
 async function logIn(...changes: readonly ((zk2: FakeMember) => unknown)[]): Promise<void> {

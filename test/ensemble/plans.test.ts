@@ -1,12 +1,12 @@
 // What backups and restores of an ensemble plan, and what they refuse.
 import { expect, test } from 'vitest'
-import { planOfWay } from '../../src/backup/ways.ts'
+import { planOfWay } from '../../src/backup/create/ways.ts'
 import { commandBegins, requireKindOfCommand } from '../../src/cli/kinds.ts'
-import { parseClusterFile } from '../../src/config/load.ts'
+import { parseClusterFile } from '../../src/cluster/config/load.ts'
+import { memberNamed } from '../../src/cluster/context/kind.ts'
+import { planRestore } from '../../src/operations/restore/plan-restore.ts'
+import { membersReady } from '../../src/operations/restore/zookeeper/members-ready.ts'
 import { planText } from '../../src/plan/text.ts'
-import { planRestore } from '../../src/restore/plan-restore.ts'
-import { membersReady } from '../../src/restore/zookeeper/members-ready.ts'
-import { memberNamed } from '../../src/world/kind.ts'
 import { fenced, page } from '../manual/pages.ts'
 import { fakeEnsemble, usualProcess } from './fake-ensemble.ts'
 

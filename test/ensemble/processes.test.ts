@@ -1,6 +1,6 @@
 // A restore stops the unit of a server, so only a unit that is the server's own counts.
 import { expect, test } from 'vitest'
-import { readProcesses } from '../../src/ensemble/processes.ts'
+import { readProcesses } from '../../src/cluster/ensemble/processes.ts'
 import fc from '../fast-check.ts'
 import { processLine, usualProcess } from './fake-ensemble.ts'
 

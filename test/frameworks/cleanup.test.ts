@@ -1,9 +1,9 @@
 // When what a framework left behind may be deleted, and that each step can be cut off and done again.
 import { describe, expect, test } from 'vitest'
 import type { StepContext } from '../../src/engine/ports.ts'
-import { destroyVolumesStep, unreserveStep } from '../../src/frameworks/free-agent.ts'
-import type { Framework } from '../../src/frameworks/left-behind.ts'
-import { removable } from '../../src/frameworks/plan-cleanup.ts'
+import { destroyVolumesStep, unreserveStep } from '../../src/operations/frameworks/free-agent.ts'
+import type { Framework } from '../../src/operations/frameworks/left-behind.ts'
+import { removable } from '../../src/operations/frameworks/plan-cleanup.ts'
 import type { Action } from '../../src/plan/actions.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { reservedFor } from './reserved.ts'

@@ -1,11 +1,11 @@
 // Which framework a reservation and a znode belong to, and how the list shows them.
 import { describe, expect, test } from 'vitest'
-import { leftBehind } from '../../src/frameworks/left-behind.ts'
-import { frameworksText } from '../../src/frameworks/list-text.ts'
-import type { ServiceZnodes } from '../../src/frameworks/znodes.ts'
-import { frameworksOf } from '../../src/mesos/frameworks.ts'
-import { reservationsOf } from '../../src/mesos/reservations.ts'
-import { serviceOn } from '../../src/world/world.ts'
+import { frameworksOf } from '../../src/clients/mesos/frameworks.ts'
+import { reservationsOf } from '../../src/clients/mesos/reservations.ts'
+import { serviceOn } from '../../src/cluster/context/world.ts'
+import { leftBehind } from '../../src/operations/frameworks/left-behind.ts'
+import { frameworksText } from '../../src/operations/frameworks/list-text.ts'
+import type { ServiceZnodes } from '../../src/operations/frameworks/znodes.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { reservedFor } from './reserved.ts'
 

@@ -1,6 +1,6 @@
 // The order of a package's versions, the ways between them, and what DC/OS needs.
 import { expect, test } from 'vitest'
-import { findUpgrades, needOf, stepsTo } from '../../src/frameworks/package-versions.ts'
+import { findUpgrades, needOf, stepsTo } from '../../src/operations/frameworks/package-versions.ts'
 
 test('versions are ordered by their numbers, and a beta comes before its release', () => {
   const all = ['2.9.0-2.4.0', '2.10.0-2.4.0-beta', '1.1.19.1-0.10.1.0', '2.10.0-2.4.0', '2.9.0-2.3.0']

@@ -1,6 +1,6 @@
 // A fake cluster with the lab's simulated Marathon, Cosmos and SDK scheduler, and an old Kafka.
-import type { HttpRequest } from '../../src/ssh/host.ts'
-import type { World } from '../../src/world/world.ts'
+import type { HttpRequest } from '../../src/clients/ssh/host.ts'
+import type { World } from '../../src/cluster/context/world.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { SimulatedCosmos } from '../lab/services/cosmos-api.ts'
 import type { JsonObject } from '../lab/services/json.ts'

@@ -1,11 +1,11 @@
 // @module-tag slow
 // The znodes of a removed framework, on a real ZooKeeper server behind fake nodes: listed, deleted, and left alone when it lives.
 import { beforeAll, describe, expect, test } from 'vitest'
-import { deleteServiceZnodes } from '../../src/frameworks/delete-service-znodes.ts'
-import { surveyFrameworks } from '../../src/frameworks/survey-frameworks.ts'
+import type { BatchClient } from '../../src/clients/zookeeper/batch/client.ts'
+import type { World } from '../../src/cluster/context/world.ts'
+import { deleteServiceZnodes } from '../../src/operations/frameworks/delete-service-znodes.ts'
+import { surveyFrameworks } from '../../src/operations/frameworks/survey-frameworks.ts'
 import type { Action } from '../../src/plan/actions.ts'
-import type { World } from '../../src/world/world.ts'
-import type { BatchClient } from '../../src/zookeeper/batch/client.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { unless } from '../needs.ts'
 import { create, held, realServer } from '../restore/subtree/real-tree.ts'

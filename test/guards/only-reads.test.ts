@@ -1,7 +1,7 @@
 // `check` changes nothing, also not through one of Exhibitor's URLs that act on a simple GET.
 import { afterEach, expect, test, vi } from 'vitest'
+import * as fromHere from '../../src/cluster/discovery/from-here.ts'
 import { runHealthChecks, selectChecks } from '../../src/health/check.ts'
-import * as fromHere from '../../src/survey/from-here.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { memoryStore } from '../histories/memory-store.ts'
 

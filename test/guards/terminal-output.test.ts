@@ -1,6 +1,6 @@
 // Both ways to the terminal make control characters visible.
 import { afterEach, expect, test, vi } from 'vitest'
-import { toStderr, toStdout } from '../../src/output/terminal.ts'
+import { toStderr, toStdout } from '../../src/base/text/terminal.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 

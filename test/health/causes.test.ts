@@ -1,6 +1,6 @@
 // From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
 import { expect, test } from 'vitest'
-import { readNodeEvidence, type UnitEvidence } from '../../src/dcos/node-evidence.ts'
+import { readNodeEvidence, type UnitEvidence } from '../../src/cluster/dcos/node-evidence.ts'
 import type { ClusterEvidence, LookedAt } from '../../src/health/causes/cause.ts'
 import { causeIds, diagnose } from '../../src/health/causes/diagnose.ts'
 import { remediesOf, sayCauses } from '../../src/health/causes/say-causes.ts'

@@ -1,7 +1,7 @@
 // Each check of the production checklist passes on a healthy cluster, and fails on what it is for.
 import { describe, expect, test, vi } from 'vitest'
-import { type NodeHost, readNodeHost } from '../../src/dcos/node-host.ts'
-import { zookeeperTransactions } from '../../src/dcos/service-data.ts'
+import { type NodeHost, readNodeHost } from '../../src/cluster/dcos/node-host.ts'
+import { zookeeperTransactions } from '../../src/cluster/dcos/service-data.ts'
 import { healthChecks } from '../../src/health/checks/index.ts'
 import type { Reading } from '../../src/health/history.ts'
 import { agent, ago, app, disk, healthy, inDays, manifestOf, object, observed, type Seen } from './seen-cluster.ts'

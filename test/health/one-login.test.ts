@@ -1,9 +1,9 @@
 // `check` logs in to known agents at once, and waits for a silent one only once.
 
 import { expect, test, vi } from 'vitest'
+import { Unreachable } from '../../src/clients/ssh/errors.ts'
+import { beginAgentLogins } from '../../src/cluster/discovery/some-agents.ts'
 import { withoutSecondTries } from '../../src/health/one-login.ts'
-import { Unreachable } from '../../src/ssh/errors.ts'
-import { beginAgentLogins } from '../../src/survey/some-agents.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 test('an unreachable node is dialled once, and every later question gets the same reason', async () => {

@@ -1,12 +1,12 @@
 // A cluster as the health checks observe it: healthy until a test says otherwise. Nothing in it is a real service.
 
-import type { NodeHost } from '../../src/dcos/node-host.ts'
-import { zookeeperTransactions } from '../../src/dcos/service-data.ts'
+import type { App } from '../../src/clients/marathon/marathon.ts'
+import type { AgentInBrief } from '../../src/clients/mesos/cluster-in-brief.ts'
+import { parseMntr } from '../../src/clients/zookeeper/session/four-letter.ts'
+import type { NodeHost } from '../../src/cluster/dcos/node-host.ts'
+import { zookeeperTransactions } from '../../src/cluster/dcos/service-data.ts'
 import type { Observed } from '../../src/health/observed.ts'
-import type { App } from '../../src/marathon/marathon.ts'
-import type { AgentInBrief } from '../../src/mesos/cluster-in-brief.ts'
 import type { Manifest } from '../../src/store/manifest.ts'
-import { parseMntr } from '../../src/zookeeper/session/four-letter.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { contentOf } from '../store/content-of.ts'
 import { assessed } from '../store/list-backups.ts'

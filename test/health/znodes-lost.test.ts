@@ -1,16 +1,16 @@
 // A ZooKeeper that came back empty is reported by check and status, by the next backup, and by a restore of that one.
 import { expect, test, vi } from 'vitest'
+import type { World } from '../../src/cluster/context/world.ts'
+import { newestBackup } from '../../src/cluster/discovery/newest-backup.ts'
 import { runHealthChecks, selectChecks } from '../../src/health/check.ts'
 import { ensemblePage, ensembleStatus } from '../../src/health/ensemble-status.ts'
 import { findSilentFailures } from '../../src/health/silent-failures.ts'
 import { statusOfCluster } from '../../src/health/status.ts'
 import { describeZnodeLoss } from '../../src/health/znodes-lost.ts'
-import { requireRestorable } from '../../src/restore/bad-backup.ts'
+import { requireRestorable } from '../../src/operations/restore/bad-backup.ts'
 import { backupWriter } from '../../src/store/backup-writer.ts'
 import { once } from '../../src/store/bytes.ts'
 import { directoryStore } from '../../src/store/directory.ts'
-import { newestBackup } from '../../src/survey/newest-backup.ts'
-import type { World } from '../../src/world/world.ts'
 import { fakeEnsemble } from '../ensemble/fake-ensemble.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'
@@ -20,7 +20,7 @@ import { backupAt } from '../store/history.ts'
 import { circumstances } from '../store/sample-backup.ts'
 
 // The fake servers open no session, in which the lock could be read.
-vi.mock(import('../../src/lock/held.ts'), async original => ({
+vi.mock(import('../../src/cluster/lock/held.ts'), async original => ({
   ...(await original()),
   lockHeld: async () => undefined,
 }))

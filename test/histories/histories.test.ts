@@ -3,19 +3,19 @@
 // @module-tag slow
 // @module-tag long
 import { afterEach, expect, test, vi } from 'vitest'
-import { showBackup } from '../../src/backup/show.ts'
+import { copyMissing } from '../../src/backup/copy/copy.ts'
+import { backupList } from '../../src/backup/copy/list.ts'
+import { showBackup } from '../../src/backup/read/show.ts'
+import { verifyBackups } from '../../src/backup/verify/verify-backups.ts'
 import type { DcosctlError } from '../../src/base/errors.ts'
-import { copyMissing } from '../../src/copies/copy.ts'
-import { backupList } from '../../src/copies/list.ts'
+import { inStore } from '../../src/cluster/context/stores.ts'
+import type { World } from '../../src/cluster/context/world.ts'
 import { backupStatus } from '../../src/health/backup-status.ts'
 import { backupChecks } from '../../src/health/checks/backups.ts'
 import { observe } from '../../src/health/observed.ts'
-import { requireRestorable } from '../../src/restore/bad-backup.ts'
+import { requireRestorable } from '../../src/operations/restore/bad-backup.ts'
 import type { Manifest } from '../../src/store/manifest.ts'
 import { StoreError } from '../../src/store/store.ts'
-import { verifyBackups } from '../../src/verify/verify-backups.ts'
-import { inStore } from '../../src/world/stores.ts'
-import type { World } from '../../src/world/world.ts'
 import { fakeWorld } from '../fake-world.ts'
 import fc from '../fast-check.ts'
 import { type MemoryStore, memoryStore } from './memory-store.ts'
@@ -23,9 +23,9 @@ import { backupsIn, dayMs, type Night, pruneOnce, startFakeClock, writeNight } f
 import { heldBy, readTruth } from './oracle.ts'
 
 const opened = vi.hoisted(() => new Map<string, unknown>())
-vi.mock('../../src/backup/versions-of-masters.ts', () => ({ versionsOfMasters: async () => [] }))
-vi.mock('../../src/survey/dcos-versions.ts', () => ({ versionsNow: async () => [] }))
-vi.mock('../../src/world/open-store.ts', async original => ({
+vi.mock('../../src/backup/read/versions-of-masters.ts', () => ({ versionsOfMasters: async () => [] }))
+vi.mock('../../src/cluster/discovery/dcos-versions.ts', () => ({ versionsNow: async () => [] }))
+vi.mock('../../src/cluster/context/open-store.ts', async original => ({
   ...(await original<object>()),
   openStore: async ({ store }: { store: { directory: string } }) => opened.get(store.directory),
 }))

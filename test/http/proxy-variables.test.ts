@@ -1,6 +1,6 @@
 // Which connections go through the proxy.
 import { expect, test } from 'vitest'
-import { destinationOf, proxyFor } from '../../src/http/proxy-variables.ts'
+import { destinationOf, proxyFor } from '../../src/clients/http/proxy-variables.ts'
 import fc from '../fast-check.ts'
 
 const proxyOf = (url: string, environment: NodeJS.ProcessEnv) => proxyFor(destinationOf(new URL(url)), environment)

@@ -5,20 +5,20 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, sym
 import { join, relative } from 'node:path'
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { decrypterFor } from '../../src/config/identity-file.ts'
-import { loadClusterFile } from '../../src/config/load.ts'
+import { decrypterFor } from '../../src/cluster/config/identity-file.ts'
+import { loadClusterFile } from '../../src/cluster/config/load.ts'
+import { openStore, signingFor } from '../../src/cluster/context/open-store.ts'
 import { fingerprint } from '../../src/formats/ssh-key.ts'
-import { discover } from '../../src/init/discover.ts'
-import { init } from '../../src/init/init.ts'
+import { discover } from '../../src/operations/init/discover.ts'
+import { init } from '../../src/operations/init/init.ts'
 import { ageFor } from '../../src/store/age.ts'
 import { collected, once } from '../../src/store/bytes.ts'
 import { mountsOfThisHost } from '../../src/store/mounts.ts'
-import { openStore, signingFor } from '../../src/world/open-store.ts'
 import { notInstalled, unless } from '../needs.ts'
 import { scratch } from '../scratch.ts'
 import { startS3Double } from '../store/s3-double/s3-double.ts'
 
-vi.mock('../../src/init/discover.ts', () => ({ discover: vi.fn() }))
+vi.mock('../../src/operations/init/discover.ts', () => ({ discover: vi.fn() }))
 vi.mock('../../src/store/mounts.ts', { spy: true })
 
 type Flags = Parameters<typeof init>[0]

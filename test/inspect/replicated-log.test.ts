@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { inspectReplicatedLog } from '../../src/inspect/replicated-log.ts'
+import { inspectReplicatedLog } from '../../src/backup/inspect/replicated-log.ts'
 import { temporaryFolder } from '../formats/replicated-log/folders.ts'
 import {
   action,

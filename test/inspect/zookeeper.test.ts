@@ -10,7 +10,7 @@ import { Writable } from 'node:stream'
 import { gunzipSync, zstdCompressSync } from 'node:zlib'
 import { afterAll, expect, test } from 'vitest'
 import { z } from 'zod'
-import { type InspectFlags, inspectZookeeper } from '../../src/inspect/zookeeper.ts'
+import { type InspectFlags, inspectZookeeper } from '../../src/backup/inspect/zookeeper.ts'
 import { manifestBytes } from '../../src/store/manifest.ts'
 import {
   makeFolderWithBadLengthAndStrayLog,

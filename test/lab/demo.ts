@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
-import { textColumns, wrap } from '../../src/plan/wrap.ts'
+import { textColumns, wrap } from '../../src/base/text/wrap.ts'
 import { ensembleIntroduction, tellEnsembleStory } from './demo-ensemble.ts'
 import { tellStory } from './demo-story.ts'
 import { endCommand, say } from './demo-terminal.ts'

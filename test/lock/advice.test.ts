@@ -1,7 +1,7 @@
 // What is advised about a run that holds the lock: only what helps the person who reads it, where they sit.
 import { expect, test } from 'vitest'
-import { lockAdvice, type Workstation, withAdvice } from '../../src/lock/advice.ts'
-import { Claimed } from '../../src/lock/zookeeper/errors.ts'
+import { lockAdvice, type Workstation, withAdvice } from '../../src/cluster/lock/advice.ts'
+import { Claimed } from '../../src/cluster/lock/zookeeper/errors.ts'
 
 const run = '2026-11-20T020000Z-7f3a'
 const ana = { user: 'ana', host: 'desk', pid: 11 }

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest'
 import { DcosctlError } from '../../src/base/errors.ts'
 import { toOperatorError } from '../../src/cli/operator-error.ts'
-import { explainOutage } from '../../src/lock/explain-outage.ts'
-import { Busy } from '../../src/lock/zookeeper/errors.ts'
-import { PortClosed } from '../../src/ssh/errors.ts'
-import { survey } from '../../src/survey/survey.ts'
+import { PortClosed } from '../../src/clients/ssh/errors.ts'
+import { survey } from '../../src/cluster/discovery/survey.ts'
+import { explainOutage } from '../../src/cluster/lock/explain-outage.ts'
+import { Busy } from '../../src/cluster/lock/zookeeper/errors.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 const upgrading = async () => {

@@ -2,8 +2,8 @@
 import { generateIdentity, identityToRecipient } from 'age-encryption'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
-import { parseClusterFile } from '../../src/config/load.ts'
-import { type ClusterFile, clusterFileSchema } from '../../src/config/schema.ts'
+import { parseClusterFile } from '../../src/cluster/config/load.ts'
+import { type ClusterFile, clusterFileSchema } from '../../src/cluster/config/schema.ts'
 import { fenced, page } from './pages.ts'
 
 const [printed = ''] = fenced(page('runbooks/cluster-file.md'), 'yaml')

@@ -1,8 +1,8 @@
 // Two pages of the manual are made from the checks and rules themselves; `npx vitest run test/manual/generated.test.ts -u` writes them.
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { rules } from '../../src/apps/lint/rules/index.ts'
 import { healthChecks } from '../../src/health/checks/index.ts'
+import { rules } from '../../src/operations/apps/lint/rules/index.ts'
 import { root } from './pages.ts'
 
 const inTable = (text: string): string => text.replaceAll('|', '\\|')

@@ -1,10 +1,10 @@
 // What a tree of groups holds, and in which order it can run.
 
 import { describe, expect, test } from 'vitest'
-import { dependenciesFirst } from '../../src/cluster/dependencies.ts'
-import { appsAndPodsIn, contentsOf } from '../../src/marathon/apps-in-groups.ts'
-import { group } from '../../src/marathon/groups.ts'
-import { isWithin } from '../../src/marathon/ids.ts'
+import { appsAndPodsIn, contentsOf } from '../../src/clients/marathon/apps-in-groups.ts'
+import { group } from '../../src/clients/marathon/groups.ts'
+import { isWithin } from '../../src/clients/marathon/ids.ts'
+import { dependenciesFirst } from '../../src/plan/facts/dependencies.ts'
 
 const root = group.parse({
   id: '/',

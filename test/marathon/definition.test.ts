@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { definitionOf, differingFields, instancesOf, needsOf } from '../../src/marathon/definition.ts'
-import { type Definition, definition } from '../../src/marathon/groups.ts'
-import { dcosSettings } from '../../src/marathon/rules/settings.ts'
+import { definitionOf, differingFields, instancesOf, needsOf } from '../../src/clients/marathon/definition.ts'
+import { type Definition, definition } from '../../src/clients/marathon/groups.ts'
+import { dcosSettings } from '../../src/clients/marathon/rules/settings.ts'
 
 const fixture = (name: string): Definition =>
   definition.parse(JSON.parse(readFileSync(new URL(`../fixtures/marathon/${name}.json`, import.meta.url), 'utf8')))

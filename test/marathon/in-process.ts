@@ -1,6 +1,6 @@
 // The lab's simulated Marathon without a lab: no ZooKeeper, and tasks that start at once.
-import type { MarathonSettings } from '../../src/marathon/rules/settings.ts'
-import type { World } from '../../src/world/world.ts'
+import type { MarathonSettings } from '../../src/clients/marathon/rules/settings.ts'
+import type { World } from '../../src/cluster/context/world.ts'
 import { withServices } from '../fake-apps.ts'
 import type { Answer } from '../lab/services/http.ts'
 import { type Json, parseJson } from '../lab/services/json.ts'

@@ -1,8 +1,8 @@
 // What Marathon-LB's HAProxy says of its servers, as a real one printed it.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import type { Service } from '../../src/http/service.ts'
-import { haproxyServers, hasOldConnections, isServerOf } from '../../src/marathon/load-balancer.ts'
+import type { Service } from '../../src/clients/http/service.ts'
+import { haproxyServers, hasOldConnections, isServerOf } from '../../src/clients/marathon/load-balancer.ts'
 import { haproxyStats } from '../lab/services/marathon-lb.ts'
 
 const recorded = readFileSync(new URL('../fixtures/marathon/haproxy-stats.csv', import.meta.url), 'utf8')

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
 import { isJson, type Json } from '../../src/base/same-json.ts'
-import { dcosSettings, type MarathonSettings } from '../../src/marathon/rules/settings.ts'
+import { dcosSettings, type MarathonSettings } from '../../src/clients/marathon/rules/settings.ts'
 
 export const recordedSettings: MarathonSettings = { ...dcosSettings, features: [...dcosSettings.features, 'secrets'] }
 

@@ -1,7 +1,7 @@
 // The simulated Marathon answers as a real one did.
 // @module-tag slow
 import { expect, test } from 'vitest'
-import { dcosSettings } from '../../src/marathon/rules/settings.ts'
+import { dcosSettings } from '../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, listAt, objectAt, parseJson, textAt } from '../lab/services/json.ts'
 import { exceptionsOf } from './exceptions.ts'
 import { SimulatedMarathon } from './in-process.ts'

@@ -1,6 +1,6 @@
 // Which changes keep an agent from starting again.
 import { expect, test } from 'vitest'
-import { refusedChanges } from '../../src/mesos/agent-changes.ts'
+import { refusedChanges } from '../../src/clients/mesos/agent-changes.ts'
 
 const attributes = (was: string, becomes: string, policy: 'equal' | 'additive' = 'additive') =>
   refusedChanges('attributes', was, becomes, policy)

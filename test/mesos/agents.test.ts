@@ -1,7 +1,7 @@
 // What a leading Mesos master says of its agents, from recorded answers.
 import { readFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
-import { registeredAgents } from '../../src/mesos/agents.ts'
+import { registeredAgents } from '../../src/clients/mesos/agents.ts'
 
 const answer = new URL('../fixtures/mesos/recorded/agent_away_after_failover/slaves.json', import.meta.url)
 

@@ -1,7 +1,7 @@
 // The registry of a real master whose agent lost its disk: no host name is left of the old id.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { parseRegistry } from '../../src/mesos/registry.ts'
+import { parseRegistry } from '../../src/clients/mesos/registry.ts'
 
 const recorded = (name: string) =>
   parseRegistry(

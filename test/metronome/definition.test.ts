@@ -1,7 +1,13 @@
 // Two definitions of a job: when they say the same, how they differ, and what is on its way from one to the other.
 import { describe, expect, test } from 'vitest'
-import { isPartlyRestored, jobDifferences, jobDigests, schedulesOf, specOf } from '../../src/metronome/definition.ts'
-import { type Job, jobs } from '../../src/metronome/metronome.ts'
+import {
+  isPartlyRestored,
+  jobDifferences,
+  jobDigests,
+  schedulesOf,
+  specOf,
+} from '../../src/clients/metronome/definition.ts'
+import { type Job, jobs } from '../../src/clients/metronome/metronome.ts'
 
 /** As dcos/metronome tells one with `embed=schedules&embed=historySummary`. */
 const [told] = jobs.parse([

@@ -1,9 +1,9 @@
 // Which nodes `dcosctl node exec` means, and what it makes of their answers.
 import { expect, test } from 'vitest'
-import { chooseNodes } from '../../src/nodes/choose-nodes.ts'
-import { type Executed, execOnNodes, exitOfFailed } from '../../src/nodes/exec.ts'
-import { prefixed, sayFailed } from '../../src/nodes/exec-text.ts'
-import type { Host, RunOptions } from '../../src/ssh/host.ts'
+import type { Host, RunOptions } from '../../src/clients/ssh/host.ts'
+import { chooseNodes } from '../../src/operations/nodes/choose-nodes.ts'
+import { type Executed, execOnNodes, exitOfFailed } from '../../src/operations/nodes/exec.ts'
+import { prefixed, sayFailed } from '../../src/operations/nodes/exec-text.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 test('nodes are named by name or address, each once', async () => {

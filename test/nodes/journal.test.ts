@@ -1,7 +1,7 @@
 // The script that reads a journal, against a journalctl that orders and cuts as systemd 219 and 252 do.
 // @module-tag slow
 import { expect, test } from 'vitest'
-import { mostEntries, readNodeJournal, sinceSeconds } from '../../src/nodes/journal.ts'
+import { mostEntries, readNodeJournal, sinceSeconds } from '../../src/operations/nodes/journal.ts'
 import { scratch } from '../scratch.ts'
 import { localShell } from '../ssh/local-shell.ts'
 

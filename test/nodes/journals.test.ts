@@ -1,8 +1,8 @@
 // @module-tag slow
 // Journals of several nodes become one, by time, without losing or repeating an entry while they are followed.
 import { expect, test } from 'vitest'
-import { entryLines, mergedJournals, type NodeEntry } from '../../src/nodes/journals.ts'
-import { Unreachable } from '../../src/ssh/errors.ts'
+import { Unreachable } from '../../src/clients/ssh/errors.ts'
+import { entryLines, mergedJournals, type NodeEntry } from '../../src/operations/nodes/journals.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 /** A fake journal: what the node's `journalctl` would print from a cursor on. */

@@ -1,8 +1,8 @@
 // What `dcosctl node list` says of masters and agents, whatever is wrong with some of them.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { listAgents } from '../../src/nodes/list-agents.ts'
-import { listMasters } from '../../src/nodes/list-masters.ts'
-import { nodeTables } from '../../src/nodes/node-tables.ts'
+import { listAgents } from '../../src/operations/nodes/list-agents.ts'
+import { listMasters } from '../../src/operations/nodes/list-masters.ts'
+import { nodeTables } from '../../src/operations/nodes/node-tables.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'
 

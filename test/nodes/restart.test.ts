@@ -1,9 +1,9 @@
 // Restarting nodes: what is planned, what is refused, and what the step does with a restart that was cut off.
 import { describe, expect, test } from 'vitest'
-import { serviceAnswers } from '../../src/checks/service-answers.ts'
+import { serviceAnswers } from '../../src/cluster/gates/service-answers.ts'
 import type { StepContext } from '../../src/engine/ports.ts'
-import { planRestart } from '../../src/nodes/plan-restart.ts'
-import { restartNode } from '../../src/nodes/restart-node.ts'
+import { planRestart } from '../../src/operations/nodes/plan-restart.ts'
+import { restartNode } from '../../src/operations/nodes/restart-node.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 import { fakeWorld } from '../fake-world.ts'
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { expect, onTestFinished, test } from 'vitest'
 import { Secret } from '../../src/base/secret.ts'
-import { sendHttp } from '../../src/notify/http-notification.ts'
+import { sendHttp } from '../../src/runs/notify/http-notification.ts'
 
 const quick = { timeoutMs: 10_000, pauses: [1, 1] }
 const token = 'T0KEN-in-the-path'

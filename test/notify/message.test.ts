@@ -1,6 +1,6 @@
 // What a chat shows of a backup.
 import { expect, test } from 'vitest'
-import { messageOf } from '../../src/notify/message.ts'
+import { messageOf } from '../../src/runs/notify/message.ts'
 
 test('what a node says is only text in a chat: no link with another name, and no call for everybody', () => {
   const what = 'm1 fails: <!channel> <http://evil.example|the runbook> [the runbook](http://evil.example) @here'

@@ -1,9 +1,9 @@
 // The textfile of the node exporter: every line of the format, and no figure lost by a night that failed.
 
 import { expect, test } from 'vitest'
-import { messageOf } from '../../src/notify/message.ts'
-import { metricsText } from '../../src/notify/metrics.ts'
-import type { Ended, GoodBackup } from '../../src/notify/night.ts'
+import { messageOf } from '../../src/runs/notify/message.ts'
+import { metricsText } from '../../src/runs/notify/metrics.ts'
+import type { Ended, GoodBackup } from '../../src/runs/notify/night.ts'
 import fc from '../fast-check.ts'
 
 const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }

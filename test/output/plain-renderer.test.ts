@@ -1,8 +1,8 @@
 // The lines of a run, for logs.
 import { expect, test } from 'vitest'
+import { plainRenderer } from '../../src/cli/progress/plain-renderer.ts'
+import { titleWithDetails } from '../../src/cli/progress/titles.ts'
 import type { TimedEvent } from '../../src/engine/events.ts'
-import { plainRenderer } from '../../src/output/plain-renderer.ts'
-import { titleWithDetails } from '../../src/output/titles.ts'
 import { planOf, recordedRun, recorder } from './recorded-run.ts'
 
 /** What a renderer writes of these events, after it was told what had passed. */

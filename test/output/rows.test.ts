@@ -1,9 +1,9 @@
 // What the rows of a screen say of parts that are rarer than a step that works.
 import { expect, test } from 'vitest'
+import type { Row } from '../../src/cli/progress/marks.ts'
+import { screenContent } from '../../src/cli/progress/rows.ts'
+import { watch } from '../../src/cli/progress/watch.ts'
 import type { Progress, RunEvent } from '../../src/engine/events.ts'
-import type { Row } from '../../src/output/marks.ts'
-import { screenContent } from '../../src/output/rows.ts'
-import { watch } from '../../src/output/watch.ts'
 import { note, plan, rolling, serves, stage, upgrade, whileStopped } from '../engine/plans.ts'
 
 const at = '2026-11-20T22:00:00.000Z'

@@ -1,9 +1,9 @@
 // The report of a run for a browser, from its events alone.
 import { expect, test } from 'vitest'
+import { historyOf, type Journaled, scaleWithoutPauses } from '../../src/cli/progress/run-history.ts'
+import { runPage } from '../../src/cli/progress/run-page.ts'
 import type { TimedEvent } from '../../src/engine/events.ts'
 import { fold } from '../../src/engine/state.ts'
-import { historyOf, type Journaled, scaleWithoutPauses } from '../../src/output/run-history.ts'
-import { runPage } from '../../src/output/run-page.ts'
 import { pauseAtA2, planOf, recordedRun, recorder, upgradeAgents } from './recorded-run.ts'
 
 const journaled = (told: readonly TimedEvent[]): readonly Journaled[] =>

@@ -2,8 +2,8 @@
 // @module-tag slow
 
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { screenRenderer } from '../../src/cli/progress/screen-renderer.ts'
 import type { TimedEvent } from '../../src/engine/events.ts'
-import { screenRenderer } from '../../src/output/screen-renderer.ts'
 import { countWork } from '../count-work.ts'
 import { hangLimitMs } from '../hang-limit.ts'
 import { type FakeTerminal, fakeTerminal } from './fake-terminal.ts'

@@ -1,6 +1,6 @@
 // The estimate of how long a rolling still takes.
 import { expect, test } from 'vitest'
-import { timeLeft } from '../../src/output/time-left.ts'
+import { timeLeft } from '../../src/cli/progress/time-left.ts'
 import type { Rolling } from '../../src/plan/types.ts'
 
 const minute = 60_000

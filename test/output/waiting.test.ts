@@ -1,7 +1,7 @@
 // What a terminal shows while dcosctl waits.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { toStderr } from '../../src/output/terminal.ts'
-import { hideWaiting, waitingFor } from '../../src/output/waiting.ts'
+import { toStderr } from '../../src/base/text/terminal.ts'
+import { hideWaiting, waitingFor } from '../../src/base/text/waiting.ts'
 
 const erase = '\r\u001b[K'
 const { isTTY } = process.stderr

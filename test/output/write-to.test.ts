@@ -1,7 +1,7 @@
 // Writing to somebody who leaves.
 import { Writable } from 'node:stream'
 import { expect, test } from 'vitest'
-import { writeTo } from '../../src/output/write-to.ts'
+import { writeTo } from '../../src/cli/progress/write-to.ts'
 
 test('a reader who leaves ends the writing, not the process', async () => {
   const tried: string[] = []

@@ -1,7 +1,7 @@
 // When newer backups hold the damage, the last one without it is named, and kept.
 import { expect, test } from 'vitest'
-import { sayEarlierStates } from '../../src/diff/earlier-states.ts'
-import { planPrune } from '../../src/prune/plan.ts'
+import { sayEarlierStates } from '../../src/backup/diff/earlier-states.ts'
+import { planPrune } from '../../src/backup/prune/plan.ts'
 import { deleteBackup } from '../../src/store/backup-folder.ts'
 import { gathered } from '../../src/store/bytes.ts'
 import { directoryStore } from '../../src/store/directory.ts'

@@ -1,9 +1,9 @@
 // Which backups the rules keep: examples that a person can check, and what must hold for any set of backups and any rules.
 
 import { describe, expect, test } from 'vitest'
+import { applyRetention } from '../../src/backup/prune/retention.ts'
 import { newRunName } from '../../src/engine/runs.ts'
 import type { RetentionRules } from '../../src/plan/actions.ts'
-import { applyRetention } from '../../src/prune/retention.ts'
 import { datedByName } from '../../src/store/order.ts'
 import fc from '../fast-check.ts'
 

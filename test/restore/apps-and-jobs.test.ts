@@ -1,8 +1,8 @@
 // What a restore of Marathon or Metronome plans: a backup compared with fakes of them; and what it refuses.
 import { describe, expect, test } from 'vitest'
+import type { RestoreOptions } from '../../src/operations/restore/options.ts'
+import { planners } from '../../src/operations/restore/plan-restore.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
-import type { RestoreOptions } from '../../src/restore/options.ts'
-import { planners } from '../../src/restore/plan-restore.ts'
 import { fakeMarathon, fakeMetronome, withServices } from '../fake-apps.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { backupWith } from './restore-backup.ts'

@@ -1,6 +1,6 @@
 // What the preview of a restore says would be created, changed and deleted.
 import { expect, test } from 'vitest'
-import { differencesTo } from '../../src/restore/zookeeper/differences.ts'
+import { differencesTo } from '../../src/operations/restore/zookeeper/differences.ts'
 import { stateOf } from '../formats/zookeeper/small-state.ts'
 
 test('what the backup has and the cluster has not is created; what differs is set; the rest is deleted', async () => {

@@ -1,8 +1,8 @@
 // When ZooKeeper on one master may be rebuilt; a refusal says what to do instead.
 import { describe, expect, test } from 'vitest'
-import type { Member } from '../../src/cluster/zookeeper-members.ts'
-import { planRestore, type RestoreFlags } from '../../src/restore/plan-restore.ts'
-import { whoCanFill } from '../../src/restore/zookeeper/who-can-fill.ts'
+import { planRestore, type RestoreFlags } from '../../src/operations/restore/plan-restore.ts'
+import { whoCanFill } from '../../src/operations/restore/zookeeper/who-can-fill.ts'
+import type { Member } from '../../src/plan/facts/zookeeper-members.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 
 const whole = expect.stringContaining('dcosctl restore latest --only zookeeper')

@@ -2,7 +2,7 @@
 
 import { backupObjects } from '../../runbooks/backup.ts'
 import type { UpgradeOptions } from '../../runbooks/upgrade.ts'
-import type { Facts, Leads, MasterFacts } from '../../src/cluster/facts.ts'
+import type { Facts, Leads, MasterFacts } from '../../src/plan/facts/facts.ts'
 
 export interface Topology {
   readonly masters: number

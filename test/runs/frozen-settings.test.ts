@@ -1,11 +1,11 @@
 // A pause says in which settings its run and the cluster file differ.
 import { expect, test } from 'vitest'
-import { clusterFileSchema } from '../../src/config/schema.ts'
+import { clusterFileSchema } from '../../src/cluster/config/schema.ts'
 import { initialState } from '../../src/engine/state.ts'
+import { planUpgrade } from '../../src/operations/upgrade/plan.ts'
 import { findFrozenSettings } from '../../src/runs/frozen-settings.ts'
 import { runError } from '../../src/runs/outcome.ts'
 import { directoryStore } from '../../src/store/directory.ts'
-import { planUpgrade } from '../../src/upgrade/plan.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'
 

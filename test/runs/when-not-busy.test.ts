@@ -1,9 +1,9 @@
 // A backup beside a changing run: refused, skipped, or waiting for its end, on a simulated clock.
 import { expect, test } from 'vitest'
-import { Busy, Claimed } from '../../src/lock/zookeeper/errors.ts'
-import type { ClaimNode } from '../../src/lock/zookeeper/format.ts'
+import { PortClosed } from '../../src/clients/ssh/errors.ts'
+import { Busy, Claimed } from '../../src/cluster/lock/zookeeper/errors.ts'
+import type { ClaimNode } from '../../src/cluster/lock/zookeeper/format.ts'
 import { type WaitClock, whenNotBusy } from '../../src/runs/when-not-busy.ts'
-import { PortClosed } from '../../src/ssh/errors.ts'
 
 const claim: ClaimNode = {
   format: 1,

@@ -2,10 +2,10 @@
 import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { parseCron } from '../../src/formats/cron-expression.ts'
+import { stagger } from '../../src/runs/backup/stagger.ts'
 import { cronPath, type Schedule, scheduleFiles, unitName } from '../../src/schedule/files.ts'
 import { cronCommand, shellLine } from '../../src/schedule/line.ts'
 import { classify } from '../../src/schedule/managed-file.ts'
-import { stagger } from '../../src/schedule/stagger.ts'
 import fc from '../fast-check.ts'
 
 const id = '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0'

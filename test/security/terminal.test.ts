@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { because, DcosctlError } from '../../src/base/errors.ts'
+import { escapeControls, paint } from '../../src/base/text/terminal.ts'
 import { errorText } from '../../src/cli/failure.ts'
+import { jsonRenderer } from '../../src/cli/progress/json-renderer.ts'
+import { plainRenderer } from '../../src/cli/progress/plain-renderer.ts'
 import { paragraph } from '../../src/health/backup-status.ts'
 import { junitXml } from '../../src/health/machine-formats.ts'
 import { checkTable } from '../../src/health/report.ts'
 import { sayAgents } from '../../src/health/status-words.ts'
-import { jsonRenderer } from '../../src/output/json-renderer.ts'
-import { plainRenderer } from '../../src/output/plain-renderer.ts'
-import { escapeControls, paint } from '../../src/output/terminal.ts'
 
 const hostile = {
   'a colour that hides what follows': '\u001b[8m',
@@ -108,5 +108,5 @@ test('nothing else writes to the terminal', () => {
       .filter(path => /process\.std(out|err)\.write|console\.\w+\(/.test(readFileSync(join(root, path), 'utf8'))),
   )
 
-  expect(writers).toEqual(['src/output/terminal.ts'])
+  expect(writers).toEqual(['src/base/text/terminal.ts'])
 })

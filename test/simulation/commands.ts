@@ -1,19 +1,19 @@
 // Does what the files in commands/ do with a command line, without oclif and the terminal.
 import { parseArgs } from 'node:util'
-import { planForget } from '../../src/agents/plan-forget.ts'
+import type { World } from '../../src/cluster/context/world.ts'
 import { hold, release } from '../../src/engine/operator-decisions.ts'
 import { runHealthChecks, selectChecks } from '../../src/health/check.ts'
 import { withCauses } from '../../src/health/check-causes.ts'
 import { statusOfCluster } from '../../src/health/status.ts'
-import { planRestart } from '../../src/nodes/plan-restart.ts'
+import { planForget } from '../../src/operations/nodes/plan-forget.ts'
+import { planRestart } from '../../src/operations/nodes/plan-restart.ts'
+import { planUpgrade } from '../../src/operations/upgrade/plan.ts'
 import type { DcosPlan } from '../../src/plan/dcos-plan.ts'
 import { knownRun } from '../../src/runs/find-run.ts'
 import { recordDecision, resolveStep } from '../../src/runs/record-decision.ts'
 import { reportRun } from '../../src/runs/report.ts'
 import { abandonRun, resumeRun } from '../../src/runs/resume.ts'
 import { startRun } from '../../src/runs/start.ts'
-import { planUpgrade } from '../../src/upgrade/plan.ts'
-import type { World } from '../../src/world/world.ts'
 
 const options = {
   'script-url': { type: 'string' },

@@ -1,15 +1,15 @@
-// Stands in for src/lock/ where runs start and resume, and in `status`. An unfinished run holds the lock, which needs ZooKeeper's quorum.
+// Stands in for src/cluster/lock/ where runs start and resume, and in `status`. An unfinished run holds the lock, which needs ZooKeeper's quorum.
 import { refused } from '../../src/base/errors.ts'
-import type { AcquiredLock } from '../../src/lock/acquire.ts'
-import type { LockHeld } from '../../src/lock/held.ts'
-import type { World } from '../../src/world/world.ts'
+import type { World } from '../../src/cluster/context/world.ts'
+import type { AcquiredLock } from '../../src/cluster/lock/acquire.ts'
+import type { LockHeld } from '../../src/cluster/lock/held.ts'
 import { findUnfinishedRun } from './journals.ts'
 import { sleep } from './virtual-time.ts'
 
-export { lockOnDisks, noLock } from '../../src/lock/acquire.ts'
-export { lockBoth, lockBothAgain } from '../../src/lock/both.ts'
-export { sayLock, sayWork } from '../../src/lock/held.ts'
-export { readLockAtOnce } from '../../src/lock/session.ts'
+export { lockOnDisks, noLock } from '../../src/cluster/lock/acquire.ts'
+export { lockBoth, lockBothAgain } from '../../src/cluster/lock/both.ts'
+export { sayLock, sayWork } from '../../src/cluster/lock/held.ts'
+export { readLockAtOnce } from '../../src/cluster/lock/session.ts'
 
 export const lockService = { hasQuorum: (): boolean => true, lastToken: 0 }
 

@@ -1,6 +1,6 @@
 // What a seed decides before anything happens: the cluster, its file, and the release to install.
 import { createHash } from 'node:crypto'
-import { hashPackageIds } from '../../src/dcos/upgrade-script.ts'
+import { hashPackageIds } from '../../src/cluster/dcos/upgrade-script.ts'
 import type { Release } from './machine.ts'
 import { Random } from './random.ts'
 

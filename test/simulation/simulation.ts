@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type ClusterFile, clusterFileSchema } from '../../src/config/schema.ts'
+import { type ClusterFile, clusterFileSchema } from '../../src/cluster/config/schema.ts'
 import { decodedJournals } from './cached-journal.ts'
 import { Cluster } from './cluster.ts'
 import { installFakeBackup } from './fake-backup.ts'

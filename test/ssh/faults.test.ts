@@ -17,8 +17,8 @@ import {
   TimeLimitPassed,
   TooMuchOutput,
   Unreachable,
-} from '../../src/ssh/errors.ts'
-import type { Hosts } from '../../src/ssh/host.ts'
+} from '../../src/clients/ssh/errors.ts'
+import type { Hosts } from '../../src/clients/ssh/host.ts'
 import { hangLimitMs } from '../hang-limit.ts'
 import { type FakeServer, type FakeServerOptions, fakeServer } from './fake-server.ts'
 import { type KeyPair, makeKey, temporaryFolder } from './keys.ts'

@@ -1,7 +1,7 @@
 // The frame around a script's output: noise stays out, and bytes come through exactly however they are cut into chunks.
 
 import { expect, test } from 'vitest'
-import { unframer } from '../../src/ssh/framing.ts'
+import { unframer } from '../../src/clients/ssh/framing.ts'
 import fc from '../fast-check.ts'
 
 const token = 'abcd1234'

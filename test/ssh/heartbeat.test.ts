@@ -2,10 +2,10 @@
 import { PassThrough } from 'node:stream'
 import type { Client } from 'ssh2'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { progressBytes, startDeadline } from '../../src/ssh/deadline.ts'
-import { Unreachable } from '../../src/ssh/errors.ts'
-import { Heartbeat } from '../../src/ssh/heartbeat.ts'
-import { defaultKeepalive } from '../../src/ssh/hosts.ts'
+import { progressBytes, startDeadline } from '../../src/clients/ssh/deadline.ts'
+import { Unreachable } from '../../src/clients/ssh/errors.ts'
+import { Heartbeat } from '../../src/clients/ssh/heartbeat.ts'
+import { defaultKeepalive } from '../../src/clients/ssh/hosts.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())

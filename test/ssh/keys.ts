@@ -1,4 +1,4 @@
-// Keys and files that tests of src/ssh need: made fresh each time, in a folder that goes away with the test.
+// Keys and files that tests of src/clients/ssh need: made fresh each time, in a folder that goes away with the test.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

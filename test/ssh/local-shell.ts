@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Host } from '../../src/ssh/host.ts'
+import type { Host } from '../../src/clients/ssh/host.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 /** `programs`: the text of a shell script by name. They are kept in `bin`. */

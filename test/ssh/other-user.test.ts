@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { rootFolderFunctions, scriptAsUser } from '../../src/ssh/other-user.ts'
+import { rootFolderFunctions, scriptAsUser } from '../../src/clients/ssh/other-user.ts'
 import { unless } from '../needs.ts'
 import { scratch } from '../scratch.ts'
 

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { chmod } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { probeSteps } from '../../src/ssh/node-step.ts'
+import { probeSteps } from '../../src/clients/ssh/node-step.ts'
 import { scratch } from '../scratch.ts'
 import { localShell } from './local-shell.ts'
 

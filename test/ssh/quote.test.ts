@@ -1,7 +1,7 @@
 // quote() against real shells: whatever goes in comes out of `printf %s`.
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { quote } from '../../src/ssh/quote.ts'
+import { quote } from '../../src/clients/ssh/quote.ts'
 import fc from '../fast-check.ts'
 
 const word = fc.string({

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { routeTo } from '../../src/ssh/route.ts'
-import { sshFiles } from '../../src/ssh/ssh-files.ts'
+import { routeTo } from '../../src/clients/ssh/route.ts'
+import { sshFiles } from '../../src/clients/ssh/ssh-files.ts'
 import { scratch } from '../scratch.ts'
 
 function routeWith(text: string, jumps: { readonly all?: string; readonly own?: string } = {}) {

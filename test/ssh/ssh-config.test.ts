@@ -1,6 +1,6 @@
 // What ~/.ssh/config says about a host: what is honoured, and what is refused by name.
 import { expect, test } from 'vitest'
-import { parseJump, settingsFor } from '../../src/ssh/ssh-config.ts'
+import { parseJump, settingsFor } from '../../src/clients/ssh/ssh-config.ts'
 
 const read = (text: string, host: string, included: Readonly<Record<string, string>> = {}) =>
   settingsFor(text, host, 'me', {

@@ -2,8 +2,8 @@
 // @module-tag slow
 
 import { describe, expect, test } from 'vitest'
-import { escapeName, stepPaths, unescapeName } from '../../src/ssh/step-name.ts'
-import { readRunningStep, readStepAnswer } from '../../src/ssh/step-state.ts'
+import { escapeName, stepPaths, unescapeName } from '../../src/clients/ssh/step-name.ts'
+import { readRunningStep, readStepAnswer } from '../../src/clients/ssh/step-state.ts'
 import fc from '../fast-check.ts'
 
 const look = (...lines: string[]) => readStepAnswer([...lines, 'end=look', ''].join('\n')).step

@@ -1,12 +1,12 @@
 // The S3 store on servers and buckets that differ from a plain one at Amazon.
 // @module-tag slow
 import { afterAll, expect, test } from 'vitest'
-import { backupTable } from '../../src/backup/report.ts'
-import { planPrune } from '../../src/prune/plan.ts'
+import { planPrune } from '../../src/backup/prune/plan.ts'
+import { backupTable } from '../../src/backup/read/report.ts'
+import { catalogOf } from '../../src/cluster/discovery/newest-backup.ts'
 import { gathered, once } from '../../src/store/bytes.ts'
 import type { S3Options } from '../../src/store/s3-options.ts'
 import { verifyBackup } from '../../src/store/verify-backup.ts'
-import { catalogOf } from '../../src/survey/newest-backup.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { keepsThePromisesOfAStore } from './conformance.ts'
 import { addressOf, doubleStore } from './double-store.ts'

@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { openStore } from '../../src/cluster/context/open-store.ts'
+import { inStore } from '../../src/cluster/context/stores.ts'
 import { backupPlace } from '../../src/health/backup-place.ts'
 import { gathered } from '../../src/store/bytes.ts'
-import { openStore } from '../../src/world/open-store.ts'
-import { inStore } from '../../src/world/stores.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 async function mockServer(answer: (url: URL) => string, { status = 200, more = {}, hasCopy = false } = {}) {

@@ -1,13 +1,13 @@
 // A wrong clock, on this host or in the store, changes neither the order of backups nor which one a run checks.
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { chosenName } from '../../src/backup/find-backup.ts'
-import { backupTable } from '../../src/backup/report.ts'
-import { backupFresh } from '../../src/checks/backup-fresh.ts'
-import { missingBackups } from '../../src/copies/missing.ts'
+import { missingBackups } from '../../src/backup/copy/missing.ts'
+import { planPrune, pruneTable } from '../../src/backup/prune/plan.ts'
+import { chosenName } from '../../src/backup/read/find-backup.ts'
+import { backupTable } from '../../src/backup/read/report.ts'
+import { backupTime, chooseOffsetMs, sayWrongClock } from '../../src/cluster/discovery/backup-time.ts'
+import { catalogOf } from '../../src/cluster/discovery/newest-backup.ts'
+import { backupFresh } from '../../src/cluster/gates/backup-fresh.ts'
 import { backupStatus, sayBackups } from '../../src/health/backup-status.ts'
-import { planPrune, pruneTable } from '../../src/prune/plan.ts'
-import { backupTime, chooseOffsetMs, sayWrongClock } from '../../src/survey/backup-time.ts'
-import { catalogOf } from '../../src/survey/newest-backup.ts'
 import { dayMs, nightlyStore } from '../histories/nightly-store.ts'
 
 afterEach(() => void vi.useRealTimers())

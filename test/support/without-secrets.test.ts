@@ -1,8 +1,8 @@
 // Logs that are passed on hold no credentials.
 
 import { expect, test } from 'vitest'
-import { knownSecrets } from '../../src/support/known-secrets.ts'
-import { withoutSecrets } from '../../src/support/without-secrets.ts'
+import { knownSecrets } from '../../src/health/support/known-secrets.ts'
+import { withoutSecrets } from '../../src/health/support/without-secrets.ts'
 import { fakeWorld } from '../fake-world.ts'
 import { runWithinHangLimit } from '../hang-limit.ts'
 

@@ -1,11 +1,11 @@
 // "Does it fit tonight?", with the plan and the journals that a release left.
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { timeLeft } from '../../src/output/time-left.ts'
+import { timeLeft } from '../../src/cli/progress/time-left.ts'
+import { withEstimates } from '../../src/cluster/discovery/estimates.ts'
 import { planDifferences } from '../../src/plan/compare.ts'
 import { parsePlan } from '../../src/plan/dcos-plan.ts'
 import { rollingsOf, sayEstimate, secondsFor } from '../../src/plan/estimate.ts'
-import { withEstimates } from '../../src/survey/estimates.ts'
 import { hostOf, json } from '../released/museum.ts'
 
 function stored() {

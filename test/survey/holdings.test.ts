@@ -1,11 +1,11 @@
 // What a cluster has of what a cluster may have or lack, and how that is told.
 import { describe, expect, test } from 'vitest'
 import { backupObjects } from '../../runbooks/backup.ts'
-import { genconfScript } from '../../src/dcos/holdings.ts'
-import type { Host } from '../../src/ssh/host.ts'
-import { surveyHoldings } from '../../src/survey/holdings.ts'
-import { survey } from '../../src/survey/survey.ts'
-import { bootstrapName, type World } from '../../src/world/world.ts'
+import type { Host } from '../../src/clients/ssh/host.ts'
+import { bootstrapName, type World } from '../../src/cluster/context/world.ts'
+import { genconfScript } from '../../src/cluster/dcos/holdings.ts'
+import { surveyHoldings } from '../../src/cluster/discovery/holdings.ts'
+import { survey } from '../../src/cluster/discovery/survey.ts'
 import { type FakeMetronome, fakeMetronome, withServices } from '../fake-apps.ts'
 import { fakeWorld, type Size } from '../fake-world.ts'
 

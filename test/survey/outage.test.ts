@@ -1,8 +1,8 @@
 // What counts as a service that restarts, and is waited for, and what as an answer that makes no sense.
 import { duplexPair } from 'node:stream'
 import { expect, test } from 'vitest'
-import { exchange } from '../../src/ssh/http-exchange.ts'
-import { isOutage } from '../../src/survey/outage.ts'
+import { exchange } from '../../src/clients/ssh/http-exchange.ts'
+import { isOutage } from '../../src/cluster/discovery/outage.ts'
 
 /** How an exchange fails with a service that answers so, and hangs up. */
 async function failureOf(answer: string): Promise<unknown> {

@@ -1,9 +1,9 @@
 // Answers are shared by those who ask at about the same time, but never across a step that changed the cluster.
 import { expect, onTestFinished, test, vi } from 'vitest'
-import type { Service } from '../../src/http/service.ts'
-import { askNode } from '../../src/survey/node.ts'
-import { forgetSharedAnswers, sharedAnswer, useAnswersAgain } from '../../src/survey/shared-answer.ts'
-import type { World } from '../../src/world/world.ts'
+import type { Service } from '../../src/clients/http/service.ts'
+import type { World } from '../../src/cluster/context/world.ts'
+import { askNode } from '../../src/cluster/discovery/node.ts'
+import { forgetSharedAnswers, sharedAnswer, useAnswersAgain } from '../../src/cluster/discovery/shared-answer.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 /** Each question is answered by its number, when the test says so. */

@@ -1,5 +1,5 @@
 // The longest time that a command may take, from the time limits that it works with.
-import { defaultKeepalive } from '../../src/ssh/hosts.ts'
+import { defaultKeepalive } from '../../src/clients/ssh/hosts.ts'
 
 /** Seconds, as `clusterFileOf` sets them: ssh.connectWithin and patience.cluster.within. */
 const connectWithin = 5

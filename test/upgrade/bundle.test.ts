@@ -1,16 +1,16 @@
 // @module-tag slow
 // Preparing a bundle and serving it: the plans, and the scripts in a real shell.
 import { describe, expect, test } from 'vitest'
-import { packagesOfScript } from '../../src/dcos/upgrade-script.ts'
+import { packagesOfScript } from '../../src/cluster/dcos/upgrade-script.ts'
+import { preparedBundles } from '../../src/operations/upgrade/bundle/bootstrap-host.ts'
+import { planFinish } from '../../src/operations/upgrade/bundle/plan-finish.ts'
+import { type PrepareFlags, planPrepare } from '../../src/operations/upgrade/bundle/plan-prepare.ts'
+import { protectServedFiles, serveBundle } from '../../src/operations/upgrade/bundle/steps.ts'
+import { planUpgrade } from '../../src/operations/upgrade/plan.ts'
 import type { Action, ActionOf } from '../../src/plan/actions.ts'
 import { type DcosPlan, parsePlan } from '../../src/plan/dcos-plan.ts'
 import { performers } from '../../src/runs/actions.ts'
 import { planAgain } from '../../src/runs/saved-plan.ts'
-import { preparedBundles } from '../../src/upgrade/bundle/bootstrap-host.ts'
-import { planFinish } from '../../src/upgrade/bundle/plan-finish.ts'
-import { type PrepareFlags, planPrepare } from '../../src/upgrade/bundle/plan-prepare.ts'
-import { protectServedFiles, serveBundle } from '../../src/upgrade/bundle/steps.ts'
-import { planUpgrade } from '../../src/upgrade/plan.ts'
 import { notInstalled, unless } from '../needs.ts'
 import { entryFiles, type FakeBootstrap, fakeBootstrap } from './fake-bootstrap.ts'
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { sourceOf } from '../../src/backup/objects/sources.ts'
-import type { World } from '../../src/world/world.ts'
+import type { World } from '../../src/cluster/context/world.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 
 const recorded = readFileSync(new URL('../fixtures/mesos/recorded/overlay_state/former_leader.json', import.meta.url))

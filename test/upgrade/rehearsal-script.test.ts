@@ -4,8 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import { reconnectedFile, rehearsalScript } from '../../src/operations/upgrade/rehearsal/script.ts'
 import { sha256 } from '../../src/store/bytes.ts'
-import { reconnectedFile, rehearsalScript } from '../../src/upgrade/rehearsal/script.ts'
 import { scratch } from '../scratch.ts'
 
 const mib = 1024 * 1024

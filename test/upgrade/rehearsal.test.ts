@@ -1,24 +1,24 @@
 // `upgrade --rehearse` with the real runbook, engine and actions, on a fake cluster.
 // @module-tag slow
 import { expect, test, vi } from 'vitest'
+import type { withSeparateLogin } from '../../src/cluster/context/separate-login.ts'
 import { execute } from '../../src/engine/engine.ts'
 import { fold } from '../../src/engine/state.ts'
 import { systemClock } from '../../src/engine/system-clock.ts'
+import { planRehearsal } from '../../src/operations/upgrade/plan.ts'
+import { reportRehearsal } from '../../src/operations/upgrade/rehearsal/report.ts'
 import { parsePlan } from '../../src/plan/dcos-plan.ts'
 import { performers } from '../../src/runs/actions.ts'
 import { checkers } from '../../src/runs/checks.ts'
 import { choose } from '../../src/runs/choose-node.ts'
 import { sha256 } from '../../src/store/bytes.ts'
 import { directoryStore } from '../../src/store/directory.ts'
-import { planRehearsal } from '../../src/upgrade/plan.ts'
-import { reportRehearsal } from '../../src/upgrade/rehearsal/report.ts'
-import type { withSeparateLogin } from '../../src/world/separate-login.ts'
 import { FakeCluster } from '../engine/fake-cluster.ts'
 import { type Disk, Workstation } from '../engine/workstation.ts'
 import { type FakeWorld, fakeWorld } from '../fake-world.ts'
 import { scratch } from '../scratch.ts'
 
-vi.mock('../../src/world/separate-login.ts', () => ({
+vi.mock('../../src/cluster/context/separate-login.ts', () => ({
   withSeparateLogin: (async (world, node, work) => work(await world.hosts.host(node))) as typeof withSeparateLogin,
 }))
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { remedyOf } from '../../src/base/errors.ts'
 import { InDoubt } from '../../src/engine/errors.ts'
 import type { StepContext } from '../../src/engine/ports.ts'
-import { upgradeNode } from '../../src/upgrade/upgrade-node.ts'
+import { upgradeNode } from '../../src/operations/upgrade/upgrade-node.ts'
 import { fakeWorld } from '../fake-world.ts'
 
 const action = {

@@ -11,7 +11,7 @@ export default class BackupScheduleRemove extends BaseCommand {
 
   async run() {
     const { flags } = await this.parse(BackupScheduleRemove)
-    const { loadConfig } = await import('../../../src/world/open-store.ts')
+    const { loadConfig } = await import('../../../src/cluster/context/open-store.ts')
     const { removeSchedule } = await import('../../../src/schedule/remove.ts')
     const { cluster } = await loadConfig(flags)
     const removed = await removeSchedule(cluster.name, { confirm: flags.confirm, show: this.tell })

@@ -17,7 +17,7 @@ ${exitList({ CHECK_FAILED: "nothing is scheduled, or you can't rely on the sched
 
   async run() {
     const { flags } = await this.parse(BackupScheduleShow)
-    const { loadConfig } = await import('../../../src/world/open-store.ts')
+    const { loadConfig } = await import('../../../src/cluster/context/open-store.ts')
     const { scheduleFailure, scheduleReport, scheduleText } = await import('../../../src/schedule/show.ts')
     const now = new Date()
     const report = await scheduleReport(await loadConfig(flags), now)

@@ -1,8 +1,8 @@
 // Backs up the bootstrap host's genconf folder, which an installer needs to rebuild the cluster.
 import { Failed } from '../../base/errors.ts'
+import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
+import { quote } from '../../clients/ssh/quote.ts'
 import { tarEntries } from '../../formats/tar.ts'
-import { switchUserFunctions } from '../../ssh/other-user.ts'
-import { quote } from '../../ssh/quote.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { idleTimeoutMs, type OpenSource } from './source.ts'
 

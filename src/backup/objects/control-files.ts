@@ -1,11 +1,11 @@
 // Backs up the cluster file and the known hosts of this machine.
 
-import { textOfClusterFile } from '../../config/load.ts'
-import { expandTilde } from '../../ssh/identities.ts'
-import { routeTo } from '../../ssh/route.ts'
-import { sshFiles } from '../../ssh/ssh-files.ts'
+import { expandTilde } from '../../clients/ssh/identities.ts'
+import { routeTo } from '../../clients/ssh/route.ts'
+import { sshFiles } from '../../clients/ssh/ssh-files.ts'
+import { textOfClusterFile } from '../../cluster/config/load.ts'
+import { dialOf } from '../../cluster/context/world.ts'
 import { once } from '../../store/bytes.ts'
-import { dialOf } from '../../world/world.ts'
 import type { OpenSource } from './source.ts'
 
 export const clusterFileSource: OpenSource = async ({ file }, { purpose }) => ({

@@ -4,11 +4,17 @@ import { createHash } from 'node:crypto'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { Failed } from '../../base/errors.ts'
-import { backUpEtcd, etcdHostName, resolveEtcdHost, runLimitedFunctions, timedOutExit } from '../../dcos/programs.ts'
-import { logsOf } from '../../dcos/units.ts'
+import { rootFolderFunctions } from '../../clients/ssh/other-user.ts'
+import { nodeBase } from '../../clients/ssh/step-name.ts'
+import {
+  backUpEtcd,
+  etcdHostName,
+  resolveEtcdHost,
+  runLimitedFunctions,
+  timedOutExit,
+} from '../../cluster/dcos/programs.ts'
+import { logsOf } from '../../cluster/dcos/units.ts'
 import { tarEntries } from '../../formats/tar.ts'
-import { rootFolderFunctions } from '../../ssh/other-user.ts'
-import { nodeBase } from '../../ssh/step-name.ts'
 import type { ContentOf } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'

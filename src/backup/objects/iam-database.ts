@@ -1,8 +1,8 @@
 // Backs up the IAM database (users, groups, permissions) as SQL.
 
 import { Failed } from '../../base/errors.ts'
-import { backUpIam, runLimitedFunctions, timedOutExit } from '../../dcos/programs.ts'
-import { logsOf } from '../../dcos/units.ts'
+import { backUpIam, runLimitedFunctions, timedOutExit } from '../../cluster/dcos/programs.ts'
+import { logsOf } from '../../cluster/dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'
 

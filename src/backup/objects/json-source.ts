@@ -1,17 +1,17 @@
 // Backs up the state of Mesos, Marathon and Metronome as the JSON of their APIs.
 
 import { z } from 'zod'
-import { readJson, type Service } from '../../http/service.ts'
-import { appsAndPodsIn } from '../../marathon/apps-in-groups.ts'
-import { group, groupsPath } from '../../marathon/groups.ts'
-import { masterHealth } from '../../mesos/master.ts'
-import { jobs, jobsPath } from '../../metronome/metronome.ts'
+import { readJson, type Service } from '../../clients/http/service.ts'
+import { appsAndPodsIn } from '../../clients/marathon/apps-in-groups.ts'
+import { group, groupsPath } from '../../clients/marathon/groups.ts'
+import { masterHealth } from '../../clients/mesos/master.ts'
+import { jobs, jobsPath } from '../../clients/metronome/metronome.ts'
+import { serviceOn, type World } from '../../cluster/context/world.ts'
+import { leadingMarathon } from '../../cluster/discovery/marathon.ts'
+import { leadingMaster } from '../../cluster/discovery/mesos-leader.ts'
+import { leadingMetronome } from '../../cluster/discovery/metronome.ts'
+import { NoLeader } from '../../cluster/discovery/outage.ts'
 import { type Content, type ContentFields, content } from '../../store/content.ts'
-import { leadingMarathon } from '../../survey/marathon.ts'
-import { leadingMaster } from '../../survey/mesos-leader.ts'
-import { leadingMetronome } from '../../survey/metronome.ts'
-import { NoLeader } from '../../survey/outage.ts'
-import { serviceOn, type World } from '../../world/world.ts'
 import type { OpenSource } from './source.ts'
 
 /**

@@ -1,7 +1,7 @@
 // Backs up what it takes to set up a member of an ensemble again: settings, myid and unit.
 import { dirname } from 'node:path/posix'
-import { memberHost } from '../../survey/ensemble.ts'
-import { memberNamed } from '../../world/kind.ts'
+import { memberNamed } from '../../cluster/context/kind.ts'
+import { memberHost } from '../../cluster/discovery/ensemble.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { readNodeFiles } from './node-files.ts'
 import { idleTimeoutMs, type OpenSource } from './source.ts'

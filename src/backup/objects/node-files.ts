@@ -1,11 +1,11 @@
 // Backs up a master's own files: identity, roles, certificates, configuration.
 
 import { Failed } from '../../base/errors.ts'
-import { clusterIdFile, masterFiles, versionFile } from '../../dcos/master-files.ts'
-import { readVersion } from '../../dcos/node.ts'
+import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
+import { nodeBase } from '../../clients/ssh/step-name.ts'
+import { clusterIdFile, masterFiles, versionFile } from '../../cluster/dcos/master-files.ts'
+import { readVersion } from '../../cluster/dcos/node.ts'
 import { tarEntries } from '../../formats/tar.ts'
-import { switchUserFunctions } from '../../ssh/other-user.ts'
-import { nodeBase } from '../../ssh/step-name.ts'
 import { collected } from '../../store/bytes.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { idleTimeoutMs, type OpenSource } from './source.ts'

@@ -1,6 +1,7 @@
 // Parses a JSON object of a backup.
+
+import { largestAnswer } from '../../cluster/context/world.ts'
 import { collected } from '../../store/bytes.ts'
-import { largestAnswer } from '../../world/world.ts'
 
 /** @throws SyntaxError; RangeError if it is larger than any answer that a backup accepts */
 export async function parseJson(plain: AsyncIterable<Uint8Array>): Promise<unknown> {

@@ -1,9 +1,9 @@
 // Backs up the Mesos replicated logs of a master, a standby if possible.
 
+import { masterNames, type World } from '../../cluster/context/world.ts'
+import { mesosDataOn } from '../../cluster/discovery/mesos-data.ts'
 import { logCopyScript } from '../../formats/replicated-log/hot-copy.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { mesosDataOn } from '../../survey/mesos-data.ts'
-import { masterNames, type World } from '../../world/world.ts'
 import { type LeadersRegistry, leadersRegistry, newestLogs } from './newest-logs.ts'
 import { idleTimeoutMs, type OpenSource } from './source.ts'
 import { stoppedCopy } from './stopped-copy.ts'

@@ -1,8 +1,9 @@
 // What every source of a backup's objects offers.
+
+import type { World } from '../../cluster/context/world.ts'
 import type { PlannedObject } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { Content } from '../../store/content.ts'
-import type { World } from '../../world/world.ts'
 
 export interface Source {
   /** The node that was taken in the end, if the source chooses between several. */

@@ -1,12 +1,13 @@
 // The copies that `copy-stopped` leaves on nodes: of which services, where, and how they are read.
-import { mesosMasterData, zookeeperData } from '../../dcos/service-data.ts'
+
+import type { ServiceData } from '../../clients/ssh/other-user.ts'
+import type { World } from '../../cluster/context/world.ts'
+import { mesosMasterData, zookeeperData } from '../../cluster/dcos/service-data.ts'
+import { mesosDataOn } from '../../cluster/discovery/mesos-data.ts'
 import { keptLogsScript } from '../../formats/replicated-log/hot-copy.ts'
 import { keptZookeeperScript } from '../../formats/zookeeper/hot-copy.ts'
 import type { StoppedService } from '../../plan/actions.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { ServiceData } from '../../ssh/other-user.ts'
-import { mesosDataOn } from '../../survey/mesos-data.ts'
-import type { World } from '../../world/world.ts'
 import { idleTimeoutMs } from './source.ts'
 
 /** Hard links need the same disk, so copies stay beside the data. */

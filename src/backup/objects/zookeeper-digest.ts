@@ -2,6 +2,7 @@
 // A restore refuses any other copy.
 import { Readable } from 'node:stream'
 import { Failed } from '../../base/errors.ts'
+import { holdInMemory } from '../../cluster/discovery/zookeeper-copy.ts'
 import type { Note } from '../../formats/zookeeper/damage.ts'
 import {
   type ArchiveContents,
@@ -9,7 +10,6 @@ import {
   decodeZookeeperArchive,
 } from '../../formats/zookeeper/decode-archive.ts'
 import { inspect } from '../../formats/zookeeper/inspect.ts'
-import { holdInMemory } from '../../survey/zookeeper-copy.ts'
 
 export class WrongTreeError extends Failed {}
 

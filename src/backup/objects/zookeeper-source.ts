@@ -1,18 +1,23 @@
 // Chooses the member that ZooKeeper is copied from: one with the data of the majority.
+
+import { toStderr } from '../../base/text/terminal.ts'
+import { points, textColumns, wrap } from '../../base/text/wrap.ts'
+import type { World } from '../../cluster/context/world.ts'
+import {
+  type ComparedMembers,
+  compareMemberCounts,
+  compareMembersDeeply,
+} from '../../cluster/discovery/compare-members.ts'
+import { isKnownOdd } from '../../cluster/discovery/odd-members.ts'
+import type { PlannedObject } from '../../plan/actions.ts'
 import {
   adviseOnDisagreement,
   disagree,
   findOddMembers,
   formatDisagreement,
   sortByTrust,
-} from '../../cluster/member-comparison.ts'
-import { toStderr } from '../../output/terminal.ts'
-import type { PlannedObject } from '../../plan/actions.ts'
+} from '../../plan/facts/member-comparison.ts'
 import type { NodeName } from '../../plan/types.ts'
-import { points, textColumns, wrap } from '../../plan/wrap.ts'
-import { type ComparedMembers, compareMemberCounts, compareMembersDeeply } from '../../survey/compare-members.ts'
-import { isKnownOdd } from '../../survey/odd-members.ts'
-import type { World } from '../../world/world.ts'
 
 export interface ChosenSource {
   readonly from: NodeName

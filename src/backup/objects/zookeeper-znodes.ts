@@ -1,13 +1,12 @@
 // Backs up ZooKeeper through its API, if its files can't be read.
 
+import type { Consistency } from '../../clients/zookeeper/walk/consistency.ts'
+import { copyZnodes } from '../../clients/zookeeper/walk/copy-znodes.ts'
+import { withPipe } from '../../cluster/discovery/zookeeper-pipe.ts'
+import { serverState } from '../../cluster/discovery/zookeeper-server.ts'
 import { hex } from '../../formats/zookeeper/damage.ts'
 import { renderPath } from '../../formats/zookeeper/print-tree.ts'
-
 import type { ContentFields } from '../../store/content.ts'
-import { withPipe } from '../../survey/zookeeper-pipe.ts'
-import { serverState } from '../../survey/zookeeper-server.ts'
-import type { Consistency } from '../../zookeeper/walk/consistency.ts'
-import { copyZnodes } from '../../zookeeper/walk/copy-znodes.ts'
 import { shownZnode } from './shown-znode.ts'
 import type { OpenSource } from './source.ts'
 import { chooseSource } from './zookeeper-source.ts'

@@ -1,7 +1,7 @@
 // Causes in what Marathon runs, and data that is gone.
-import { listSome } from '../../cluster/list-some.ts'
-import { asRootOn, units } from '../../dcos/units.ts'
-import { quoteIfNeeded } from '../../ssh/quote.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { asRootOn, units } from '../../cluster/dcos/units.ts'
 import { knownNow } from '../cluster-status.ts'
 import { describeZnodeLoss, znodesLostId } from '../znodes-lost.ts'
 import { type CauseRow, type ClusterEvidence, type Found, sayMoment } from './cause.ts'

@@ -1,9 +1,9 @@
 // What a row of the table of causes gets, and what it finds.
 
-import type { NodeEvidence, UnitEvidence } from '../../dcos/node-evidence.ts'
+import type { NodeEvidence, UnitEvidence } from '../../cluster/dcos/node-evidence.ts'
+import type { ComparedMembers } from '../../cluster/discovery/compare-members.ts'
 import type { NodeName } from '../../plan/types.ts'
-import type { LastBackup } from '../../schedule/nightly/record.ts'
-import type { ComparedMembers } from '../../survey/compare-members.ts'
+import type { LastBackup } from '../../runs/backup/record.ts'
 import { type Answer, type Cause, type ClusterAnswers, knownNow, type Symptom } from '../cluster-status.ts'
 import type { Leftovers } from '../leftovers.ts'
 

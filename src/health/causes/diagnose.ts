@@ -1,5 +1,5 @@
 // From evidence to causes and what to type, worst first. Pure. A new cause is a row in the file of its topic.
-import { listSome } from '../../cluster/list-some.ts'
+import { listSome } from '../../base/text/list-some.ts'
 import type { Answer, Cause, Symptom } from '../cluster-status.ts'
 import { appCauses, lossCauses } from './apps.ts'
 import type { CauseRow, ClusterEvidence, Found } from './cause.ts'

@@ -1,10 +1,10 @@
 // Causes in a node's host. No run brings them about, so they count beside one, too.
 import { basename } from 'node:path/posix'
-import { listAll, listSome } from '../../cluster/list-some.ts'
-import { type FullDisk, saysClockIsOff } from '../../dcos/node-evidence.ts'
-import { asRootOn } from '../../dcos/units.ts'
-import { sayBytes } from '../../output/bytes.ts'
-import { quoteIfNeeded } from '../../ssh/quote.ts'
+import { sayBytes } from '../../base/text/bytes.ts'
+import { listAll, listSome } from '../../base/text/list-some.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { type FullDisk, saysClockIsOff } from '../../cluster/dcos/node-evidence.ts'
+import { asRootOn } from '../../cluster/dcos/units.ts'
 import type { Symptom } from '../cluster-status.ts'
 import { ailing, type CauseRow, type Found, lookedAt, restartCommand, sayMoment, zookeeperServes } from './cause.ts'
 

@@ -1,7 +1,7 @@
 // What runs have left on nodes.
-import { listSome } from '../../cluster/list-some.ts'
-import { formatRunningStep, minSilentSeconds } from '../../survey/running-steps.ts'
-import { adviceOnRunningStep } from '../../world/step-advice.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import { adviceOnRunningStep } from '../../cluster/context/step-advice.ts'
+import { formatRunningStep, minSilentSeconds } from '../../cluster/discovery/running-steps.ts'
 import type { CauseRow } from './cause.ts'
 
 export const stepRunning: CauseRow = {

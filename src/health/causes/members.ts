@@ -1,5 +1,10 @@
 // ZooKeeper's members all serve, but not the same data.
-import { adviseOnDisagreement, disagree, findOddMembers, formatDisagreement } from '../../cluster/member-comparison.ts'
+import {
+  adviseOnDisagreement,
+  disagree,
+  findOddMembers,
+  formatDisagreement,
+} from '../../plan/facts/member-comparison.ts'
 import type { CauseRow, ClusterEvidence, Found } from './cause.ts'
 
 export const membersDisagree = {

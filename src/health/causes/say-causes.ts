@@ -1,5 +1,5 @@
 // Causes for people: a sentence each, and what to type.
-import { textColumns, wrap } from '../../plan/wrap.ts'
+import { textColumns, wrap } from '../../base/text/wrap.ts'
 import type { Cause } from '../cluster-status.ts'
 
 /** Of one kind. Fifty agents with one fault must not push the next cause off the screen. */

@@ -1,20 +1,20 @@
 // Causes in ZooKeeper, Mesos and Marathon themselves. Each waits for the one before it, so they are asked in this order.
 
-import { onlyOneOut } from '../../cluster/zookeeper-members.ts'
+import { sayRoughly } from '../../cli/progress/durations.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 import {
   saysDamaged,
   saysLastingFault,
   saysNoAccess,
   saysPortInUse,
   type WatchedService,
-} from '../../dcos/node-evidence.ts'
-import { zookeeperData } from '../../dcos/service-data.ts'
-import { asRootOn, logsOf, units } from '../../dcos/units.ts'
-import { sayRoughly } from '../../output/durations.ts'
-import { quoteIfNeeded } from '../../ssh/quote.ts'
+} from '../../cluster/dcos/node-evidence.ts'
+import { zookeeperData } from '../../cluster/dcos/service-data.ts'
+import { asRootOn, logsOf, units } from '../../cluster/dcos/units.ts'
+import { restoreAllLogs, sayLostLogs } from '../../cluster/discovery/lost-logs.ts'
+import { forgetAdvice, sayUnreachable } from '../../cluster/discovery/unreachable-agents.ts'
+import { onlyOneOut } from '../../plan/facts/zookeeper-members.ts'
 import { repairLogs } from '../../store/restorable.ts'
-import { restoreAllLogs, sayLostLogs } from '../../survey/lost-logs.ts'
-import { forgetAdvice, sayUnreachable } from '../../survey/unreachable-agents.ts'
 import { knownNow, type Symptom } from '../cluster-status.ts'
 import {
   type Ailing,

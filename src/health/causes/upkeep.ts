@@ -1,7 +1,7 @@
 // What does no harm yet: an upgrade that was given up, and backups that nobody can rely on.
 
+import { howToNameStore } from '../../cluster/context/open-store.ts'
 import { previousRuns } from '../../formats/cron-expression.ts'
-import { howToNameStore } from '../../world/open-store.ts'
 import type { Nightly } from '../backup-status.ts'
 import { knownNow } from '../cluster-status.ts'
 import { storeProblems } from '../store-status.ts'

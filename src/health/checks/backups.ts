@@ -1,6 +1,6 @@
 // Whether there is a backup for a bad night, and whether all that matters is in it.
 
-import { listSome } from '../../cluster/list-some.ts'
+import { listSome } from '../../base/text/list-some.ts'
 import { restorableFrom } from '../../store/assessment.ts'
 import { allMissingIn } from '../../store/gaps.ts'
 import { incompleteLogs, repairLogs, restorableLogs } from '../../store/restorable.ts'

@@ -1,11 +1,11 @@
 // The checks that every upgrade waits for.
 
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
-import { compareVersions } from '../../checks/one-version.ts'
-import { exhibitor } from '../../dcos/exhibitor.ts'
+import { exhibitor } from '../../cluster/dcos/exhibitor.ts'
+import { versionOn } from '../../cluster/discovery/node.ts'
+import { someAgents } from '../../cluster/discovery/some-agents.ts'
+import { compareVersions } from '../../cluster/gates/one-version.ts'
 import type { Check } from '../../plan/checks.ts'
-import { versionOn } from '../../survey/node.ts'
-import { someAgents } from '../../survey/some-agents.ts'
 import type { Finding, HealthCheck } from '../health-check.ts'
 import type { Observed } from '../observed.ts'
 

@@ -1,10 +1,10 @@
 // The nodes' own machines: clock, memory, disks, and what their journals complain about.
 
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
-import { complainOfClock, complainOfDisks, freeSpace } from '../../dcos/host-complaints.ts'
-import type { NodeHost } from '../../dcos/node-host.ts'
-import { dcosData, zookeeperTransactions } from '../../dcos/service-data.ts'
-import { logsOf } from '../../dcos/units.ts'
+import { complainOfClock, complainOfDisks, freeSpace } from '../../cluster/dcos/host-complaints.ts'
+import type { NodeHost } from '../../cluster/dcos/node-host.ts'
+import { dcosData, zookeeperTransactions } from '../../cluster/dcos/service-data.ts'
+import { logsOf } from '../../cluster/dcos/units.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { onAnswering } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'

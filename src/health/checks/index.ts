@@ -1,6 +1,6 @@
 // Every health check, in the order in which they are shown.
 
-import type { ClusterFile } from '../../config/schema.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { hostsAnswer, stepsRun } from '../on-hosts.ts'
 import { backupChecks } from './backups.ts'

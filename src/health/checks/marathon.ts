@@ -1,10 +1,10 @@
 // Apps, deployments and the queue, as Marathon tells of them.
 
-import { replacesLabel } from '../../apps/deploy/side-by-side.ts'
-import { canMove } from '../../apps/lint/rules/images.ts'
-import { listSome } from '../../cluster/list-some.ts'
-import { sayDuration } from '../../config/duration.ts'
-import { quoteIfNeeded } from '../../ssh/quote.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { sayDuration } from '../../cluster/config/duration.ts'
+import { replacesLabel } from '../../operations/apps/deploy/side-by-side.ts'
+import { canMove } from '../../operations/apps/lint/rules/images.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { stuckAfter } from '../stuck-deployments.ts'
 

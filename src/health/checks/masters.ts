@@ -1,10 +1,10 @@
 // How many masters there are, and whether Mesos agrees.
 
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
-import { counted, listSome } from '../../cluster/list-some.ts'
-import { majorityOf } from '../../cluster/zookeeper-members.ts'
-import { logsOf, whyNoMarathon } from '../../dcos/units.ts'
-import { type Metrics, overlayLogRecovered } from '../../mesos/master-metrics.ts'
+import { counted, listSome } from '../../base/text/list-some.ts'
+import { type Metrics, overlayLogRecovered } from '../../clients/mesos/master-metrics.ts'
+import { logsOf, whyNoMarathon } from '../../cluster/dcos/units.ts'
+import { majorityOf } from '../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { onAnswering, valuesOf } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'

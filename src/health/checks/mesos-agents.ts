@@ -1,8 +1,8 @@
 // Agents, as Mesos describes them: nobody logs in to ten thousand of them.
 
 import { notMeasured } from '../../base/complaint.ts'
-import { listSome } from '../../cluster/list-some.ts'
-import type { AgentInBrief, Amounts } from '../../mesos/cluster-in-brief.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import type { AgentInBrief, Amounts } from '../../clients/mesos/cluster-in-brief.ts'
 import { leaderOf, onAnswering } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { askWhy } from '../on-hosts.ts'

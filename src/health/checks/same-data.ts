@@ -1,13 +1,13 @@
 // Checks that all members of ZooKeeper have the same data.
-import { listAll } from '../../cluster/list-some.ts'
+import { listAll } from '../../base/text/list-some.ts'
+import { type ComparedMembers, compareMembers, compareMembersDeeply } from '../../cluster/discovery/compare-members.ts'
 import {
   adviseOnDisagreement,
   deepCheckId,
   disagree,
   formatDisagreement,
   formatNotCompared,
-} from '../../cluster/member-comparison.ts'
-import { type ComparedMembers, compareMembers, compareMembersDeeply } from '../../survey/compare-members.ts'
+} from '../../plan/facts/member-comparison.ts'
 import type { Finding, HealthCheck } from '../health-check.ts'
 
 const usual = {

@@ -1,7 +1,7 @@
 // Who can do harm without a login, default passwords, and certificates that expire. Nothing here tries to do harm.
 
 import { notMeasured } from '../../base/complaint.ts'
-import { logsOf } from '../../dcos/units.ts'
+import { logsOf } from '../../cluster/dcos/units.ts'
 import { onAnswering } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { askWhy, onMasters } from '../on-hosts.ts'

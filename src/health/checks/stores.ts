@@ -1,5 +1,5 @@
 // Whether backups reach every store, stay there, and are still taken.
-import type { StoreState } from '../../copies/store-states.ts'
+import type { StoreState } from '../../backup/copy/store-states.ts'
 import { type Finding, type HealthCheck, remedies } from '../health-check.ts'
 
 const source = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/ (our advice)'

@@ -1,7 +1,7 @@
 // What got worse since earlier readings of this machine.
-import { listSome } from '../../cluster/list-some.ts'
-import { sayDuration } from '../../config/duration.ts'
-import { logsOf } from '../../dcos/units.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import { sayDuration } from '../../cluster/config/duration.ts'
+import { logsOf } from '../../cluster/dcos/units.ts'
 import type { HealthCheck } from '../health-check.ts'
 import type { Reading } from '../history.ts'
 import { endedBadly, happened, minutesOf, readingsOf, restarts } from '../reading.ts'

@@ -1,11 +1,16 @@
 // How the nodes are kept: packages, requirements, updates, services that get in the way, Docker, the IAM database.
 
 import { notMeasured } from '../../base/complaint.ts'
-import { counted, listSome } from '../../cluster/list-some.ts'
-import { complainOfIam, complainOfPackages, leastSystemd, missingRequirements } from '../../dcos/host-complaints.ts'
-import { finishAdvice } from '../../dcos/interrupted-swap.ts'
-import type { NodeHost } from '../../dcos/node-host.ts'
-import { logsOf } from '../../dcos/units.ts'
+import { counted, listSome } from '../../base/text/list-some.ts'
+import {
+  complainOfIam,
+  complainOfPackages,
+  leastSystemd,
+  missingRequirements,
+} from '../../cluster/dcos/host-complaints.ts'
+import { finishAdvice } from '../../cluster/dcos/interrupted-swap.ts'
+import type { NodeHost } from '../../cluster/dcos/node-host.ts'
+import { logsOf } from '../../cluster/dcos/units.ts'
 import { valuesOf } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 import { onAllNodes, onMasters } from '../on-hosts.ts'

@@ -1,8 +1,8 @@
 // Checks ZooKeeper's load: its metrics against their usual limits.
 
 import { notMeasured } from '../../base/complaint.ts'
-import { logsOf, units } from '../../dcos/units.ts'
-import type { Counters } from '../../zookeeper/session/four-letter.ts'
+import type { Counters } from '../../clients/zookeeper/session/four-letter.ts'
+import { logsOf, units } from '../../cluster/dcos/units.ts'
 import { onAnswering, valuesOf } from '../answers.ts'
 import type { HealthCheck } from '../health-check.ts'
 

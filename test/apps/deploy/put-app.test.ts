@@ -1,10 +1,10 @@
 // Apps and pods given back to a fake Marathon: the answers of a look, what is sent, and what is said when it goes wrong.
 // @module-tag slow
 import { beforeEach, describe, expect, test } from 'vitest'
-import { putApp } from '../../../src/apps/deploy/put-app.ts'
-import { removeApp } from '../../../src/apps/deploy/remove-app.ts'
+import type { World } from '../../../src/cluster/context/world.ts'
+import { putApp } from '../../../src/operations/apps/deploy/put-app.ts'
+import { removeApp } from '../../../src/operations/apps/deploy/remove-app.ts'
 import type { Action, BackupSource } from '../../../src/plan/actions.ts'
-import type { World } from '../../../src/world/world.ts'
 import { type FakeMarathon, fakeMarathon, withServices } from '../../fake-apps.ts'
 import { fakeWorld } from '../../fake-world.ts'
 import { backupWith, contextOf } from '../../restore/restore-backup.ts'

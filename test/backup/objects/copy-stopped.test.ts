@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { copyStopped, startAgain } from '../../../src/backup/objects/copy-stopped.ts'
-import type { Host, RunOptions, ScriptResult } from '../../../src/ssh/host.ts'
+import type { Host, RunOptions, ScriptResult } from '../../../src/clients/ssh/host.ts'
 import { type FakeWorld, fakeWorld } from '../../fake-world.ts'
 
 const action = { do: 'copy-stopped', node: 'm2', service: 'zookeeper' } as const

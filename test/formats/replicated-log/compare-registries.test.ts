@@ -1,9 +1,9 @@
 // Whether a log of a real standby is as new as the registry that its leader had at that time.
 import { expect, test } from 'vitest'
+import { parseRegistry } from '../../../src/clients/mesos/registry.ts'
 import { checkLog } from '../../../src/formats/replicated-log/archive.ts'
 import { behindLeader } from '../../../src/formats/replicated-log/compare-registries.ts'
 import { type RegistrySummary, summarizeRegistry } from '../../../src/formats/replicated-log/registry.ts'
-import { parseRegistry } from '../../../src/mesos/registry.ts'
 import { fixture, recordedLog } from './fixtures.ts'
 
 async function inLog(name: string): Promise<RegistrySummary> {

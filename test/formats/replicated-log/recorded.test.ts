@@ -1,10 +1,10 @@
 // What our reader makes of directories that real Mesos masters wrote, held against what Mesos' own classes made of them.
 import { describe, expect, test } from 'vitest'
+import { parseRegistry } from '../../../src/clients/mesos/registry.ts'
 import { LogDamage } from '../../../src/formats/replicated-log/damage.ts'
 import { concerns, describeReplica } from '../../../src/formats/replicated-log/description.ts'
 import { summarizeRegistry } from '../../../src/formats/replicated-log/registry.ts'
 import { readReplica, type Variable } from '../../../src/formats/replicated-log/replica.ts'
-import { parseRegistry } from '../../../src/mesos/registry.ts'
 import { fixture, recordedLog } from './fixtures.ts'
 
 async function recordedRegistry(): Promise<Variable> {

@@ -5,6 +5,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { appendFileSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { inDataFolders } from '../../../src/cluster/discovery/in-data-folders.ts'
 import { decodeZookeeperArchive } from '../../../src/formats/zookeeper/decode-archive.ts'
 import {
   keptZookeeperScript,
@@ -13,7 +14,6 @@ import {
   zookeeperCopyScript,
 } from '../../../src/formats/zookeeper/hot-copy.ts'
 import { lastRecordOf } from '../../../src/formats/zookeeper/last-record.ts'
-import { inDataFolders } from '../../../src/survey/in-data-folders.ts'
 import { hotCopy, inPieces, unpackedFixture } from './run-hot-copy.ts'
 
 /** The last transaction of the recorded files. */

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { quote } from '../../../src/ssh/quote.ts'
+import { quote } from '../../../src/clients/ssh/quote.ts'
 import { cache, keepFirst } from '../debian-tree.ts'
 import type { LabHost } from '../lab.ts'
 import { ensureRelease } from '../zookeeper-releases.ts'

@@ -33,7 +33,7 @@ if mknod -m 666 dev/null c 1 3 2>/dev/null; then
 fi
 
 cp --reflink=auto "$repository/node_modules/node/bin/node" opt/lab/bin/
-(cd "$repository" && cp -r --parents package.json src/base src/marathon test/lab "$@" "$root/opt/lab/repo")
+(cd "$repository" && cp -r --parents package.json src/base src/clients/marathon test/lab "$@" "$root/opt/lab/repo")
 
 cp usr/share/base-passwd/passwd.master etc/passwd
 cp usr/share/base-passwd/group.master etc/group

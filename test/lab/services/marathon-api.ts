@@ -1,5 +1,5 @@
 // Answers a request to the leading simulated Marathon.
-import { absolute } from '../../../src/marathon/ids.ts'
+import { absolute } from '../../../src/clients/marathon/ids.ts'
 import { type Answer, json, type Request } from './http.ts'
 import { type Json, parseJson } from './json.ts'
 import { Refused } from './marathon-app.ts'

@@ -1,11 +1,11 @@
 // An app or pod of the simulated Marathon, and the answers with which it refuses one.
 // The rules are dcosctl's own. test/marathon/simulated.test.ts compares the answers with recordings.
 import { isDeepStrictEqual } from 'node:util'
-import { LocatedValue } from '../../../src/marathon/located-value.ts'
-import { interpret, type Kind } from '../../../src/marathon/rules/interpret.ts'
-import { servicePortsIn } from '../../../src/marathon/rules/networks.ts'
-import { isRefusal, type Objection } from '../../../src/marathon/rules/objection.ts'
-import type { MarathonSettings } from '../../../src/marathon/rules/settings.ts'
+import { LocatedValue } from '../../../src/clients/marathon/located-value.ts'
+import { interpret, type Kind } from '../../../src/clients/marathon/rules/interpret.ts'
+import { servicePortsIn } from '../../../src/clients/marathon/rules/networks.ts'
+import { isRefusal, type Objection } from '../../../src/clients/marathon/rules/objection.ts'
+import type { MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { type Answer, json } from './http.ts'
 import { type Json, type JsonObject, listAt, numberAt, objectAt, textAt } from './json.ts'
 

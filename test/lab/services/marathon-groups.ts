@@ -1,8 +1,8 @@
 // What a request for a group makes of the simulated Marathon's apps and groups (GroupConversion.scala).
-import { absolute, groupOf, groupsAround, isTopLevel, isWithin } from '../../../src/marathon/ids.ts'
-import { objectionsToGroup } from '../../../src/marathon/rules/group.ts'
-import type { Objection } from '../../../src/marathon/rules/objection.ts'
-import { type MarathonSettings, withGroups } from '../../../src/marathon/rules/settings.ts'
+import { absolute, groupOf, groupsAround, isTopLevel, isWithin } from '../../../src/clients/marathon/ids.ts'
+import { objectionsToGroup } from '../../../src/clients/marathon/rules/group.ts'
+import type { Objection } from '../../../src/clients/marathon/rules/objection.ts'
+import { type MarathonSettings, withGroups } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, listAt, textAt } from './json.ts'
 import { type App, accepted, notValid, refuseFor } from './marathon-app.ts'
 import type { Tree } from './marathon-store.ts'

@@ -4,10 +4,10 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { withDependencies } from '../../../src/marathon/apps-in-groups.ts'
-import { isWithin } from '../../../src/marathon/ids.ts'
-import { conflictsAmong } from '../../../src/marathon/rules/conflicts.ts'
-import { dcosSettings, type MarathonSettings, withGroups } from '../../../src/marathon/rules/settings.ts'
+import { withDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
+import { isWithin } from '../../../src/clients/marathon/ids.ts'
+import { conflictsAmong } from '../../../src/clients/marathon/rules/conflicts.ts'
+import { dcosSettings, type MarathonSettings, withGroups } from '../../../src/clients/marathon/rules/settings.ts'
 import type { FromFramework } from './lab-messages.ts'
 import {
   type App,

@@ -1,6 +1,6 @@
 // The steps that the simulated Marathon shows for a deployment (mesosphere/marathon DeploymentPlan.scala).
-import { withDependencies } from '../../../src/marathon/apps-in-groups.ts'
-import { isWithin } from '../../../src/marathon/ids.ts'
+import { withDependencies } from '../../../src/clients/marathon/apps-in-groups.ts'
+import { isWithin } from '../../../src/clients/marathon/ids.ts'
 import type { JsonObject } from './json.ts'
 import { type App, instancesOf, onlyScaled } from './marathon-app.ts'
 import type { Tree } from './marathon-store.ts'

@@ -1,6 +1,6 @@
 // Marathon's state in the real ZooKeeper: its apps, its deployments and its framework id, under the paths of a real Marathon.
 // Paths: mesosphere/marathon core/storage/store/impl/zk; the data is JSON here, protobuf there.
-import type { MarathonSettings } from '../../../src/marathon/rules/settings.ts'
+import type { MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, listAt, numberAt, parseJson, textAt } from './json.ts'
 import { type App, appFrom } from './marathon-app.ts'
 import type { ZookeeperSession } from './zookeeper-session.ts'

@@ -1,9 +1,9 @@
 // The answers of the simulated Marathon as JSON. Shapes: mesosphere/marathon docs/docs/rest-api (RAML).
 
 import { crc32 } from 'node:zlib'
-import { groupOf, isTopLevel } from '../../../src/marathon/ids.ts'
-import { interpret } from '../../../src/marathon/rules/interpret.ts'
-import { dcosSettings, type MarathonSettings } from '../../../src/marathon/rules/settings.ts'
+import { groupOf, isTopLevel } from '../../../src/clients/marathon/ids.ts'
+import { interpret } from '../../../src/clients/marathon/rules/interpret.ts'
+import { dcosSettings, type MarathonSettings } from '../../../src/clients/marathon/rules/settings.ts'
 import { isObject, type Json, type JsonObject, listAt, textAt } from './json.ts'
 import { type App, instancesOf, Refused, refuseFor, whyItWaits } from './marathon-app.ts'
 import type { Deployment, Group } from './marathon-store.ts'

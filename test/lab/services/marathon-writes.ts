@@ -1,7 +1,7 @@
 // The calls of the simulated Marathon that change something: what they refuse, and the deployment that they begin.
 // Source: mesosphere/marathon api/v2/{Apps,Pods,Groups,Deployments}Resource.scala.
-import { absolute, isWithin } from '../../../src/marathon/ids.ts'
-import type { Kind } from '../../../src/marathon/rules/interpret.ts'
+import { absolute, isWithin } from '../../../src/clients/marathon/ids.ts'
+import type { Kind } from '../../../src/clients/marathon/rules/interpret.ts'
 import { type Answer, json } from './http.ts'
 import { isObject, type Json, type JsonObject, textAt } from './json.ts'
 import { type App, accepted, notValid, Refused } from './marathon-app.ts'

@@ -2,7 +2,7 @@
 // @module-tag slow
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { LockLost } from '../../../src/engine/errors.ts'
+import { SshConnectionLost } from '../../../src/clients/ssh/errors.ts'
 import {
   adoptDiskClaim,
   refuseIfLockedOnDisks,
@@ -10,10 +10,10 @@ import {
   resumeDiskClaim,
   type Taking,
   takeDiskClaim,
-} from '../../../src/lock/disks/claim.ts'
-import { NobodyWon, NoMajority } from '../../../src/lock/disks/errors.ts'
-import { Claimed, NoClaim } from '../../../src/lock/zookeeper/errors.ts'
-import { SshConnectionLost } from '../../../src/ssh/errors.ts'
+} from '../../../src/cluster/lock/disks/claim.ts'
+import { NobodyWon, NoMajority } from '../../../src/cluster/lock/disks/errors.ts'
+import { Claimed, NoClaim } from '../../../src/cluster/lock/zookeeper/errors.ts'
+import { LockLost } from '../../../src/engine/errors.ts'
 import { mastersOnDisk } from './masters-on-disk.ts'
 
 const me = { user: 'ana', host: 'laptop-a', pid: process.pid }

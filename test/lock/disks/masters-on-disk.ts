@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { onTestFinished } from 'vitest'
-import { clusterFileSchema } from '../../../src/config/schema.ts'
-import type { Masters } from '../../../src/lock/disks/look.ts'
-import { Unreachable } from '../../../src/ssh/errors.ts'
-import type { Host, RunOptions } from '../../../src/ssh/host.ts'
+import { Unreachable } from '../../../src/clients/ssh/errors.ts'
+import type { Host, RunOptions } from '../../../src/clients/ssh/host.ts'
+import { clusterFileSchema } from '../../../src/cluster/config/schema.ts'
+import type { Masters } from '../../../src/cluster/lock/disks/look.ts'
 
 export interface MastersOnDisk {
   readonly world: Masters

@@ -1,9 +1,9 @@
 // Whether a changing run is at work, where claim and holder are read one after the other while its driver comes and goes.
 import { expect, test } from 'vitest'
-import { throwIfBusy } from '../../../src/lock/zookeeper/busy.ts'
-import { Busy, Claimed } from '../../../src/lock/zookeeper/errors.ts'
-import type { ClaimNode } from '../../../src/lock/zookeeper/format.ts'
-import type { LockState } from '../../../src/lock/zookeeper/lock-state.ts'
+import { throwIfBusy } from '../../../src/cluster/lock/zookeeper/busy.ts'
+import { Busy, Claimed } from '../../../src/cluster/lock/zookeeper/errors.ts'
+import type { ClaimNode } from '../../../src/cluster/lock/zookeeper/format.ts'
+import type { LockState } from '../../../src/cluster/lock/zookeeper/lock-state.ts'
 import { thrownBy } from '../../zookeeper/until.ts'
 
 const who = { user: 'ana', host: 'laptop-a', pid: 11 }

@@ -1,8 +1,8 @@
 // A process of its own that takes a claim and goes on holding it, to be killed: `node claimant.ts RUN PORT…`. Prints its credentials as JSON.
 import { connect } from 'node:net'
-import { takeClaim } from '../../../src/lock/zookeeper/claim.ts'
-import { bootClock } from '../../../src/zookeeper/session/clock.ts'
-import { openSession } from '../../../src/zookeeper/session/session.ts'
+import { bootClock } from '../../../src/clients/zookeeper/session/clock.ts'
+import { openSession } from '../../../src/clients/zookeeper/session/session.ts'
+import { takeClaim } from '../../../src/cluster/lock/zookeeper/claim.ts'
 
 const [run = '', ...ports] = process.argv.slice(2)
 const dial = ports.map(port => ({

@@ -7,7 +7,7 @@ import {
   readCounter,
   readHolder,
   toBytes,
-} from '../../../src/lock/zookeeper/format.ts'
+} from '../../../src/cluster/lock/zookeeper/format.ts'
 
 const claim: ClaimNode = {
   format: 1,

@@ -5,7 +5,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'encryption/take',
     rule: 'A backup is encrypted for the recipients in its plan.',
-    file: 'src/backup/take-backup.ts',
+    file: 'src/backup/create/take-backup.ts',
     find: "encryption: encryption === 'none' ?",
     replace: 'encryption: true ?',
     tests: ['test/guards/encryption.test.ts'],
@@ -21,7 +21,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'encryption/backup-plan',
     rule: "A backup's plan has the recipients of the cluster file.",
-    file: 'src/backup/plan.ts',
+    file: 'src/backup/create/plan.ts',
     find: "const { encryption = 'none' } = world.file",
     replace: "const encryption = 'none'",
     tests: ['test/guards/encryption.test.ts'],
@@ -29,7 +29,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'encryption/upgrade-plan',
     rule: "An upgrade's backups have the recipients of the cluster file.",
-    file: 'src/upgrade/plan.ts',
+    file: 'src/operations/upgrade/plan.ts',
     find: "file.encryption ?? 'none'",
     replace: "'none'",
     tests: ['test/guards/encryption.test.ts'],
@@ -37,7 +37,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'encryption/second-backup',
     rule: "An upgrade's second backup is encrypted as planned.",
-    file: 'src/upgrade/backups.ts',
+    file: 'src/operations/upgrade/backups.ts',
     find: '{ store, encryption, mayLack: true }',
     replace: "{ store, encryption: 'none', mayLack: true }",
     tests: ['test/guards/encryption.test.ts'],
@@ -45,7 +45,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'encryption/cleanup-plan',
     rule: "The backup before a framework's cleanup has the recipients of the cluster file.",
-    file: 'src/frameworks/plan-cleanup.ts',
+    file: 'src/operations/frameworks/plan-cleanup.ts',
     find: "world.file.encryption ?? 'none'",
     replace: "'none'",
     tests: ['test/guards/encryption.test.ts'],
@@ -53,7 +53,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'encryption/restore',
     rule: 'Where encryption is required, a plain backup must be accepted by name.',
-    file: 'src/restore/trusted-backup.ts',
+    file: 'src/operations/restore/trusted-backup.ts',
     find: "encryption !== 'none' && isPlain(manifest)",
     replace: 'false',
     tests: ['test/security/store.test.ts'],
@@ -61,7 +61,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'signing/take',
     rule: 'Every backup is signed.',
-    file: 'src/backup/take-backup.ts',
+    file: 'src/backup/create/take-backup.ts',
     find: "own.is === 'usable' ? own.key : 'nobody'",
     replace: "'nobody'",
     tests: ['test/backup/take-backup.test.ts'],
@@ -85,7 +85,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'signing/restore',
     rule: 'A backup without a trusted signature must be accepted by name.',
-    file: 'src/restore/trusted-backup.ts',
+    file: 'src/operations/restore/trusted-backup.ts',
     find: '...risksOf(signed), ',
     replace: '',
     tests: ['test/security/store.test.ts'],
@@ -117,7 +117,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'backup/own-check',
     rule: "A run's check looks at that run's backup.",
-    file: 'src/checks/backup-fresh.ts',
+    file: 'src/cluster/gates/backup-fresh.ts',
     find: 'state?.run === undefined ?',
     replace: 'true ?',
     tests: ['test/store/wrong-clock.test.ts'],
@@ -141,7 +141,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'verify/manifest',
     rule: "An object's content must be what the manifest says.",
-    file: 'src/verify/open-backup.ts',
+    file: 'src/backup/verify/open-backup.ts',
     find: 'if (isDeepStrictEqual(plain, claimed)) return',
     replace: 'return',
     tests: ['test/guards/backup-claims.test.ts'],
@@ -149,7 +149,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/fail-over',
     rule: 'With the main store down, the backup goes to the next one.',
-    file: 'src/schedule/nightly/fail-over.ts',
+    file: 'src/runs/backup/fail-over.ts',
     find: 'names.length > 1 ? names : []',
     replace: '[]',
     tests: ['test/copies/store-down.test.ts'],
@@ -158,7 +158,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/fail-over-full',
     rule: 'A store that passes its test and then fails costs no backup.',
-    file: 'src/schedule/nightly/fail-over.ts',
+    file: 'src/runs/backup/fail-over.ts',
     find: 'error = failure()',
     replace: '',
     tests: ['test/copies/store-down.test.ts'],
@@ -167,7 +167,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/latest',
     rule: '`latest` is the newest backup of all stores.',
-    file: 'src/backup/locate-backup.ts',
+    file: 'src/backup/read/locate-backup.ts',
     find: 'if (await isLacked(one))',
     replace: 'if (false)',
     tests: ['test/copies/store-down.test.ts'],
@@ -176,7 +176,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/lost-backup',
     rule: 'A store that has lost the newest backup of this host is reported.',
-    file: 'src/copies/lost.ts',
+    file: 'src/backup/copy/lost.ts',
     find: 'return { backup: newest, isHidden: isEarlierBack }',
     replace: 'return undefined',
     tests: ['test/copies/lost.test.ts'],
@@ -185,7 +185,7 @@ export const backupMutations: readonly Mutation[] = [
   {
     name: 'store/records-backup',
     rule: 'This host remembers each backup that a run writes.',
-    file: 'src/copies/lost.ts',
+    file: 'src/backup/copy/lost.ts',
     find: 'await recordWritten(world, context.run)',
     replace: 'await Promise.resolve()',
     tests: ['test/guards/backup-claims.test.ts'],

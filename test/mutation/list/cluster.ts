@@ -14,7 +14,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/digest',
     rule: 'A lost write is found by the tree digest.',
-    file: 'src/survey/compare-members.ts',
+    file: 'src/cluster/discovery/compare-members.ts',
     find: 'if (doubts.length === 0) return counts',
     replace: 'return counts',
     tests: ['test/zookeeper/diverged-members.test.ts'],
@@ -41,7 +41,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/no-majority-exit',
     rule: 'A backup without a majority exits with 3.',
-    file: 'src/schedule/nightly/shortfall.ts',
+    file: 'src/runs/backup/shortfall.ts',
     find: '...(lacksMajority(manifest)',
     replace: '...(false',
     tests: ['test/guards/backup-claims.test.ts'],
@@ -49,7 +49,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/restart-gate',
     rule: 'No master goes down while the others disagree.',
-    file: 'src/checks/others-are-well.ts',
+    file: 'src/cluster/gates/others-are-well.ts',
     find: "(await objectToDisagreement(world, node, others, 'restart')) ?? ",
     replace: '',
     tests: ['test/zookeeper/diverged-members.test.ts'],
@@ -58,7 +58,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/rebuild-gate',
     rule: 'No member is rebuilt from others that disagree.',
-    file: 'src/checks/others-can-fill.ts',
+    file: 'src/cluster/gates/others-can-fill.ts',
     find: "(await objectToDisagreement(world, node, others, 'rebuild')) ?? ",
     replace: '',
     tests: ['test/zookeeper/diverged-members.test.ts'],
@@ -67,7 +67,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/preview',
     rule: "A restore's preview shows what each member loses.",
-    file: 'src/restore/zookeeper/current-tree.ts',
+    file: 'src/operations/restore/zookeeper/current-tree.ts',
     find: 'compared.ofFiles.trees.length === 0 && ',
     replace: '',
     tests: ['test/zookeeper/diverged-members.test.ts'],
@@ -84,7 +84,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'members/unknown',
     rule: "Servers that can't be asked don't count as down.",
-    file: 'src/survey/zookeeper-at-rest.ts',
+    file: 'src/cluster/discovery/zookeeper-at-rest.ts',
     find: '!provesDown(reason)',
     replace: 'false',
     tests: ['test/backup/ways.test.ts'],
@@ -102,7 +102,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/others-healthy',
     rule: 'No master goes down while another one is unhealthy.',
-    file: 'src/checks/others-are-well.ts',
+    file: 'src/cluster/gates/others-are-well.ts',
     find: 'if (wrong.length === 0)',
     replace: 'if (true)',
     tests: ['test/checks/masters.test.ts'],
@@ -111,7 +111,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/quorum',
     rule: 'No master goes down if the rest would be no quorum.',
-    file: 'src/checks/others-are-well.ts',
+    file: 'src/cluster/gates/others-are-well.ts',
     find: 'others.length < quorum',
     replace: 'false',
     tests: ['test/checks/masters.test.ts'],
@@ -137,7 +137,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'masters/running-step',
     rule: 'A master on which a step still runs counts as down.',
-    file: 'src/checks/others-are-well.ts',
+    file: 'src/cluster/gates/others-are-well.ts',
     find: "objectToRunningSteps(world, others, 'fail')",
     replace: 'undefined',
     tests: ['test/runs/running-steps.test.ts'],
@@ -177,7 +177,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'upgrade/second-backup-checked',
     rule: 'The second backup is checked, and its failure is a warning.',
-    file: 'src/upgrade/backups.ts',
+    file: 'src/operations/upgrade/backups.ts',
     find: 'run: name })\n  return checkBackup(world, store, name)',
     replace: 'run: name })\n  return name',
     tests: ['test/upgrade/backups.test.ts'],
@@ -185,7 +185,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'upgrade/exit-0',
     rule: 'Exit 0 of the upgrade script proves nothing.',
-    file: 'src/upgrade/upgrade-node.ts',
+    file: 'src/operations/upgrade/upgrade-node.ts',
     find: 'ended.exit === 0 && isThere',
     replace: 'ended.exit === 0',
     tests: ['test/upgrade/upgrade-node.test.ts'],
@@ -193,7 +193,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'upgrade/repair',
     rule: 'An interrupted installation is repaired only after you agreed.',
-    file: 'src/upgrade/upgrade-node.ts',
+    file: 'src/operations/upgrade/upgrade-node.ts',
     find: 'before.brokenSwap && !context.repairs',
     replace: 'false',
     tests: ['test/upgrade/upgrade-node.test.ts'],
@@ -201,7 +201,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'restore/all-or-nothing',
     rule: 'After an interrupted restore, a master without the mark goes back to the old data.',
-    file: 'src/restore/swap/scripts.ts',
+    file: 'src/operations/restore/swap/scripts.ts',
     find: 'rm -f "$folder/prepared"\n  move goBack',
     replace: 'rm -f "$folder/prepared"',
     tests: ['test/restore/swap/settle.test.ts'],
@@ -209,7 +209,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'restore/concurrent-write',
     rule: "What others write during a restore isn't overwritten unnoticed.",
-    file: 'src/restore/subtree/apply.ts',
+    file: 'src/operations/restore/subtree/apply.ts',
     find: 'data: znode.data, version }',
     replace: 'data: znode.data, version: -1 }',
     tests: ['test/restore/subtree/restore.test.ts'],
@@ -218,7 +218,7 @@ export const clusterMutations: readonly Mutation[] = [
   {
     name: 'exhibitor/read-only',
     rule: "Exhibitor's URLs that change something are never called.",
-    file: 'src/dcos/exhibitor.ts',
+    file: 'src/cluster/dcos/exhibitor.ts',
     find: '  const answer = await service.ask({ path })',
     replace:
       "  await service.ask({ path: '/exhibitor/v1/cluster/restart/localhost' }).catch(() => {})\n  const answer = await service.ask({ path })",

@@ -5,7 +5,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/each-restore',
     rule: 'The newest backup for each kind of restore is kept.',
-    file: 'src/prune/ways-back.ts',
+    file: 'src/backup/prune/ways-back.ts',
     find: '...forEachRestore(newestFirst),',
     replace: '',
     tests: ['test/prune/ways-back.test.ts'],
@@ -13,7 +13,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/each-part',
     rule: 'The newest backup with each kind of object is kept.',
-    file: 'src/prune/ways-back.ts',
+    file: 'src/backup/prune/ways-back.ts',
     find: '...forEachPart(newestFirst),',
     replace: '',
     tests: ['test/prune/ways-back.test.ts'],
@@ -21,7 +21,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/before-loss',
     rule: 'The last backup before a loss is kept.',
-    file: 'src/prune/ways-back.ts',
+    file: 'src/backup/prune/ways-back.ts',
     find: '...beforeLosses(good, shrinkLimit),',
     replace: '',
     tests: ['test/prune/ways-back.test.ts'],
@@ -29,7 +29,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/highest-zxid',
     rule: 'The backup with the newest state is kept, whatever the clocks said.',
-    file: 'src/prune/ways-back.ts',
+    file: 'src/backup/prune/ways-back.ts',
     find: 'withNewestState(newestFirst),',
     replace: '',
     tests: ['test/store/wrong-clock.test.ts'],
@@ -37,7 +37,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/read-back',
     rule: 'Nothing is deleted before the backups that stay were read back.',
-    file: 'src/prune/read-back.ts',
+    file: 'src/backup/prune/read-back.ts',
     find: 'if (reason !== undefined || !unread) return reason',
     replace: 'return reason',
     tests: ['test/prune/ways-back.test.ts'],
@@ -45,7 +45,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/unreadable',
     rule: "If a backup can't be read back, the one before it is kept, too.",
-    file: 'src/prune/read-back.ts',
+    file: 'src/backup/prune/read-back.ts',
     find: "return { is: 'unreadable', why: because(error) }",
     replace: "return { is: 'intact' }",
     tests: ['test/prune/ways-back.test.ts'],
@@ -53,7 +53,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/upgrade-marked',
     rule: "An upgrade's backup is kept.",
-    file: 'src/prune/upgrades.ts',
+    file: 'src/backup/prune/upgrades.ts',
     find: '...signed.filter(isMarked), ',
     replace: '',
     tests: ['test/prune/ways-back.test.ts'],
@@ -61,7 +61,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/upgrade-unmarked',
     rule: 'The last backup of a version is kept, also if no upgrade has marked it.',
-    file: 'src/prune/upgrades.ts',
+    file: 'src/backup/prune/upgrades.ts',
     find: ', ...lastOfTheirVersion(signed)',
     replace: '',
     tests: ['test/prune/ways-back.test.ts'],
@@ -69,7 +69,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/upgrade-30-days',
     rule: "An upgrade's backup is kept for 30 days after all masters run one version.",
-    file: 'src/prune/upgrades.ts',
+    file: 'src/backup/prune/upgrades.ts',
     find: 'if (until && until <= now) return []',
     replace: 'if (until) return []',
     tests: ['test/prune/ways-back.test.ts'],
@@ -77,7 +77,7 @@ export const pruneMutations: readonly Mutation[] = [
   {
     name: 'prune/store-clock',
     rule: "A clock that is ahead does not end a backup's protection.",
-    file: 'src/prune/read-back.ts',
+    file: 'src/backup/prune/read-back.ts',
     find: '(await memory.storeTime) ?? new Date()',
     replace: 'new Date()',
     tests: ['test/prune/ways-back.test.ts'],

@@ -184,7 +184,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'node/started-once',
     rule: 'A step on a node is never started twice.',
-    file: 'src/ssh/step-scripts.ts',
+    file: 'src/clients/ssh/step-scripts.ts',
     find: 'if [ $begun = yes ] || [ -f "$folder/started" ] || [ -f "$folder/exit" ]; then',
     replace: 'if false; then',
     tests: ['test/ssh/node-step.test.ts'],
@@ -201,7 +201,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'lock/one-run',
     rule: 'A second run is refused while one has the lock, paused or not.',
-    file: 'src/lock/zookeeper/claim.ts',
+    file: 'src/cluster/lock/zookeeper/claim.ts',
     find: 'if (claim || holder) throw',
     replace: 'if (holder) throw',
     tests: ['test/lock/zookeeper/claim.test.ts'],
@@ -218,7 +218,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'lock/majority-of-disks',
     rule: 'Without ZooKeeper, the lock needs the disks of a majority of the masters.',
-    file: 'src/lock/disks/claim.ts',
+    file: 'src/cluster/lock/disks/claim.ts',
     find: "enough === 'reachable' && ",
     replace: '',
     tests: ['test/lock/disks/claim.test.ts'],
@@ -227,7 +227,7 @@ export const runMutations: readonly Mutation[] = [
   {
     name: 'lock/released-at-end',
     rule: 'A finished run releases its lock, also if its session is gone.',
-    file: 'src/lock/acquire.ts',
+    file: 'src/cluster/lock/acquire.ts',
     find: 'if (!(await releaseWithNewSession(world, run))) throw asLockLost(error)',
     replace: '',
     tests: ['test/lock/release.test.ts'],

@@ -5,7 +5,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/address',
     rule: 'A node must have the address in the cluster file.',
-    file: 'src/dcos/node.ts',
+    file: 'src/cluster/dcos/node.ts',
     find: 'node.detectIp === meant.address',
     replace: 'true',
     tests: ['test/dcos/node.test.ts'],
@@ -13,7 +13,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/role',
     rule: 'A node must have the role in the cluster file.',
-    file: 'src/dcos/node.ts',
+    file: 'src/cluster/dcos/node.ts',
     find: ' || !roles.includes(own)',
     replace: '',
     tests: ['test/dcos/node.test.ts'],
@@ -21,7 +21,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/cluster-id',
     rule: 'A node must have the cluster id in the cluster file.',
-    file: 'src/dcos/node.ts',
+    file: 'src/cluster/dcos/node.ts',
     find: 'node.clusterId !== meant.clusterId && !mayLackId',
     replace: 'false',
     tests: ['test/dcos/node.test.ts'],
@@ -29,7 +29,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/member',
     rule: 'A member of an ensemble must be the one in the cluster file.',
-    file: 'src/ensemble/identity.ts',
+    file: 'src/cluster/ensemble/identity.ts',
     find: 'if (wrong.length === 0) return found',
     replace: 'return found',
     tests: ['test/ensemble/identity.test.ts'],
@@ -37,7 +37,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/at-login',
     rule: 'The machine is identified after each login, before anything else.',
-    file: 'src/world/open.ts',
+    file: 'src/cluster/context/open.ts',
     find: 'node && (await checkIdentity(host, file, node, mayBeEmpty.has(node.name)))',
     replace: 'undefined',
     tests: ['test/security/cluster-file.test.ts'],
@@ -45,7 +45,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/before-password',
     rule: 'The sudo password is sent only to a machine that was identified.',
-    file: 'src/ssh/hosts.ts',
+    file: 'src/clients/ssh/hosts.ts',
     find: 'line, undefined, undefined)',
     replace: 'line, undefined, await this.#options.sudoPassword?.())',
     tests: ['test/security/cluster-file.test.ts'],
@@ -53,7 +53,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'identity/host-key',
     rule: 'Host keys are always checked.',
-    file: 'src/ssh/dial.ts',
+    file: 'src/clients/ssh/dial.ts',
     find: 'return refusal === undefined',
     replace: 'return true',
     tests: ['test/ssh/faults.test.ts'],
@@ -62,7 +62,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'root/own-folder',
     rule: 'Root keeps nothing in a folder that others can write to.',
-    file: 'src/ssh/other-user.ts',
+    file: 'src/clients/ssh/other-user.ts',
     find: 'theirs=$(foreign "$1")',
     replace: 'theirs=',
     tests: ['test/ssh/other-user.test.ts'],
@@ -70,7 +70,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'root/as-service-user',
     rule: "A service's files are read and written as the user that runs it.",
-    file: 'src/ssh/other-user.ts',
+    file: 'src/clients/ssh/other-user.ts',
     find: 'exec $as /bin/sh',
     replace: 'exec /bin/sh',
     tests: ['test/ssh/other-user.test.ts'],
@@ -79,7 +79,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'input/cluster-file',
     rule: "A stranger's cluster file in the current folder is refused.",
-    file: 'src/config/file-trust.ts',
+    file: 'src/cluster/config/file-trust.ts',
     find: 'if (!isOurs(file, account))',
     replace: 'if (false)',
     tests: ['test/security/cluster-file.test.ts'],
@@ -104,7 +104,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'input/advice',
     rule: 'Names in advice are quoted.',
-    file: 'src/ssh/quote.ts',
+    file: 'src/clients/ssh/quote.ts',
     find: '? word : quote(word)',
     replace: '? word : word',
     tests: ['test/security/advice.test.ts'],
@@ -112,7 +112,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'input/terminal',
     rule: 'Control characters of others never reach the terminal.',
-    file: 'src/output/terminal.ts',
+    file: 'src/base/text/terminal.ts',
     find: 'process.stdout.write(escapeControls(text))',
     replace: 'process.stdout.write(text)',
     tests: ['test/guards/terminal-output.test.ts'],
@@ -128,7 +128,7 @@ export const trustMutations: readonly Mutation[] = [
   {
     name: 'secrets/debug-log',
     rule: "The debug log never has an error's message, which may quote a secret.",
-    file: 'src/output/debug-log.ts',
+    file: 'src/base/debug-log.ts',
     find: 'error.code : error.name',
     replace: 'error.code : error.message',
     tests: ['test/output/debug-log.test.ts'],

@@ -1,11 +1,12 @@
 // JSON for programs that no command returns: it is printed line by line, sent, or written to a file.
+
+import type { DiffLine } from '../../../src/backup/diff/diff-backups.ts'
+import type { changeJson } from '../../../src/backup/inspect/changes-lines.ts'
 import type { errorJson } from '../../../src/cli/failure.ts'
-import type { DiffLine } from '../../../src/diff/diff-backups.ts'
 import type { TimedEvent } from '../../../src/engine/events.ts'
 import type { EnsembleStatus } from '../../../src/health/ensemble-status.ts'
-import type { changeJson } from '../../../src/inspect/changes-lines.ts'
-import type { messageOf, testMessage } from '../../../src/notify/message.ts'
-import type { LastBackup } from '../../../src/schedule/nightly/record.ts'
+import type { LastBackup } from '../../../src/runs/backup/record.ts'
+import type { messageOf, testMessage } from '../../../src/runs/notify/message.ts'
 
 export interface OtherOutputs {
   readonly error: ReturnType<typeof errorJson>

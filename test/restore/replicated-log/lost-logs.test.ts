@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import type { RunEvent } from '../../../src/engine/events.ts'
 import { override } from '../../../src/engine/operator-decisions.ts'
 import { fold } from '../../../src/engine/state.ts'
-import { planRebuiltLogs } from '../../../src/restore/replicated-log/plan-replicated-log.ts'
+import { planRebuiltLogs } from '../../../src/operations/restore/replicated-log/plan-replicated-log.ts'
 import { runError } from '../../../src/runs/outcome.ts'
 import { fakeWorld } from '../../fake-world.ts'
 

@@ -5,9 +5,9 @@ import { emptyReplicatedLogs } from '../../../runbooks/restore-replicated-log.ts
 import { restoreZookeeper } from '../../../runbooks/restore-zookeeper.ts'
 import type { RunEvent } from '../../../src/engine/events.ts'
 import { fold } from '../../../src/engine/state.ts'
+import { sayDataInPlace } from '../../../src/operations/restore/swap/outcome.ts'
+import { startedWith } from '../../../src/operations/restore/swap/places.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import { sayDataInPlace } from '../../../src/restore/swap/outcome.ts'
-import { startedWith } from '../../../src/restore/swap/places.ts'
 
 const masters = ['m1', 'm2', 'm3']
 const patience = { within: 60, every: 1, steady: 0 }

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { settleScript } from '../../../src/restore/swap/scripts.ts'
+import { settleScript } from '../../../src/operations/restore/swap/scripts.ts'
 import { scratch } from '../../scratch.ts'
 
 interface Swapping {

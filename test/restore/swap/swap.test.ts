@@ -1,11 +1,11 @@
 // A swap that is cut off, and the close that starts what was stopped: the same data on every master, or none is started with other data than another.
 // @module-tag slow
 import { describe, expect, test } from 'vitest'
-import { onEachMaster, runOnMaster } from '../../../src/restore/swap/masters.ts'
-import { markScript, prepareScript, swapScript } from '../../../src/restore/swap/scripts.ts'
-import { startAfterSwap } from '../../../src/restore/swap/start-after-swap.ts'
-import { stopForSwap } from '../../../src/restore/swap/stop-for-swap.ts'
-import { swapData } from '../../../src/restore/swap/swap-data.ts'
+import { onEachMaster, runOnMaster } from '../../../src/operations/restore/swap/masters.ts'
+import { markScript, prepareScript, swapScript } from '../../../src/operations/restore/swap/scripts.ts'
+import { startAfterSwap } from '../../../src/operations/restore/swap/start-after-swap.ts'
+import { stopForSwap } from '../../../src/operations/restore/swap/stop-for-swap.ts'
+import { swapData } from '../../../src/operations/restore/swap/swap-data.ts'
 import { until } from '../../lab/deadline.ts'
 import { contextOf, masters, type SwapMasters, swapMasters } from './swap-masters.ts'
 

@@ -1,7 +1,7 @@
 // Which state `--at` means, and the refusals that say what is to be had instead.
 import { describe, expect, test } from 'vitest'
 import type { Moments } from '../../../src/formats/zookeeper/time-to-zxid.ts'
-import { chooseState } from '../../../src/restore/zookeeper/state-at.ts'
+import { chooseState } from '../../../src/operations/restore/zookeeper/state-at.ts'
 
 const content = { kind: 'zookeeper-files', exactAt: '0x100000060', fuzzEnd: '0x100000050' }
 const moments: Moments = {

@@ -1,7 +1,7 @@
 // A fake cluster with a real ZooKeeper: enough to take the lock of a run, drive it and be killed meanwhile.
 import { connect } from 'node:net'
+import type { World } from '../../../src/cluster/context/world.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
-import type { World } from '../../../src/world/world.ts'
 import { fakeWorld } from '../../fake-world.ts'
 
 /** What a master answers that has no lock on its disk. */

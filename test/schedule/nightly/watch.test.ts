@@ -10,12 +10,12 @@ import { expect, onTestFinished, test } from 'vitest'
 import { stringify } from 'yaml'
 import { backup } from '../../../runbooks/backup.ts'
 import { DcosctlError } from '../../../src/base/errors.ts'
-import { parseClusterFile } from '../../../src/config/load.ts'
-import type { ClusterFile } from '../../../src/config/schema.ts'
+import { parseClusterFile } from '../../../src/cluster/config/load.ts'
+import type { ClusterFile } from '../../../src/cluster/config/schema.ts'
 import { initialState } from '../../../src/engine/state.ts'
-import { processMark } from '../../../src/schedule/nightly/previous-backup.ts'
-import { lastBackupPath, readLastBackup, writeLastBackup } from '../../../src/schedule/nightly/record.ts'
-import { withNotifications } from '../../../src/schedule/nightly/watch.ts'
+import { processMark } from '../../../src/runs/backup/previous-backup.ts'
+import { lastBackupPath, readLastBackup, writeLastBackup } from '../../../src/runs/backup/record.ts'
+import { withNotifications } from '../../../src/runs/backup/watch.ts'
 import { backupWriter } from '../../../src/store/backup-writer.ts'
 import { once as onceOnly } from '../../../src/store/bytes.ts'
 import { directoryStore } from '../../../src/store/directory.ts'
@@ -225,8 +225,8 @@ test('a crash of dcosctl itself is told, too, and exits 1', async () => {
   const { text, environment, record } = await night()
   const root = resolve(import.meta.dirname, '../../..')
   const script = `
-import { parseClusterFile } from '${root}/src/config/load.ts'
-import { withNotifications } from '${root}/src/schedule/nightly/watch.ts'
+import { parseClusterFile } from '${root}/src/cluster/config/load.ts'
+import { withNotifications } from '${root}/src/runs/backup/watch.ts'
 const { file } = parseClusterFile(${JSON.stringify(text)})
 await withNotifications({ file, configPath: '/c', environment: process.env, skipBeside: false, complain: line => process.stderr.write(line + '\\n') },
   () => new Promise(() => { setTimeout(() => { throw new TypeError('a fault of ours') }, 1); setTimeout(() => {}, 60000) }))`

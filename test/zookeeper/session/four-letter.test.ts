@@ -3,7 +3,7 @@
 import { connect, createServer, type Server } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { afterEach, expect, test } from 'vitest'
-import { askSrvr, NotServing, parseSrvr } from '../../../src/zookeeper/session/four-letter.ts'
+import { askSrvr, NotServing, parseSrvr } from '../../../src/clients/zookeeper/session/four-letter.ts'
 import { hangLimitMs } from '../../hang-limit.ts'
 
 const servers: Server[] = []

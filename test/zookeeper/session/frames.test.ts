@@ -1,7 +1,7 @@
 // Frames are cut out of any chunking, and what is no frame is refused.
 
 import { expect, test } from 'vitest'
-import { Frames, isHandshakeAnswer, longestFrame, NotZooKeeper } from '../../../src/zookeeper/session/frames.ts'
+import { Frames, isHandshakeAnswer, longestFrame, NotZooKeeper } from '../../../src/clients/zookeeper/session/frames.ts'
 import fc from '../../fast-check.ts'
 
 const framed = (body: Uint8Array): Buffer => {

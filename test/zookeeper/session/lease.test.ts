@@ -1,6 +1,6 @@
 // What an answer proves about the leader's count, and what it does not.
 import { expect, test } from 'vitest'
-import { afterAnswer, afterHandshake, aliveUntil } from '../../../src/zookeeper/session/lease.ts'
+import { afterAnswer, afterHandshake, aliveUntil } from '../../../src/clients/zookeeper/session/lease.ts'
 
 const timeout = 10_000
 const read = (sentAt: number) => ({ sentAt, answeredAt: sentAt + 10, committed: false })

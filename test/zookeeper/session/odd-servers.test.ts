@@ -2,9 +2,9 @@
 // @module-tag slow
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { SessionState } from '../../../src/zookeeper/session/connection.ts'
-import { ConnectionLost, NoServer, SessionExpired } from '../../../src/zookeeper/session/errors.ts'
-import { openSession, type Session } from '../../../src/zookeeper/session/session.ts'
+import type { SessionState } from '../../../src/clients/zookeeper/session/connection.ts'
+import { ConnectionLost, NoServer, SessionExpired } from '../../../src/clients/zookeeper/session/errors.ts'
+import { openSession, type Session } from '../../../src/clients/zookeeper/session/session.ts'
 import { thrownBy, until } from '../until.ts'
 
 const timeoutMs = 3000

@@ -3,11 +3,11 @@
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { Secret } from '../../../src/base/secret.ts'
-import { openBatchClient } from '../../../src/zookeeper/batch/client.ts'
-import { op, writeAcl } from '../../../src/zookeeper/batch/protocol.ts'
-import { bootClock } from '../../../src/zookeeper/session/clock.ts'
-import { NoClusterId, readClusterId } from '../../../src/zookeeper/session/cluster-id.ts'
-import type { SessionOptions } from '../../../src/zookeeper/session/connection.ts'
+import { openBatchClient } from '../../../src/clients/zookeeper/batch/client.ts'
+import { op, writeAcl } from '../../../src/clients/zookeeper/batch/protocol.ts'
+import { bootClock } from '../../../src/clients/zookeeper/session/clock.ts'
+import { NoClusterId, readClusterId } from '../../../src/clients/zookeeper/session/cluster-id.ts'
+import type { SessionOptions } from '../../../src/clients/zookeeper/session/connection.ts'
 import {
   BadVersion,
   NoAuth,
@@ -15,9 +15,9 @@ import {
   NoNode,
   NotEmpty,
   SessionExpired,
-} from '../../../src/zookeeper/session/errors.ts'
-import { askSrvr } from '../../../src/zookeeper/session/four-letter.ts'
-import { openSession, reopenSession, type Session } from '../../../src/zookeeper/session/session.ts'
+} from '../../../src/clients/zookeeper/session/errors.ts'
+import { askSrvr } from '../../../src/clients/zookeeper/session/four-letter.ts'
+import { openSession, reopenSession, type Session } from '../../../src/clients/zookeeper/session/session.ts'
 import { hangLimitMs } from '../../hang-limit.ts'
 import { unless } from '../../needs.ts'
 import { type Ensemble, type EnsembleMember, ensembleUnavailable, startEnsemble } from '../ensemble.ts'

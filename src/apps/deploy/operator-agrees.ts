@@ -1,9 +1,0 @@
-// Pauses a run until the operator has decided about a canary.
-import type { Ask } from '../../checks/checker.ts'
-
-export const operatorAgrees: Ask<'operator-agrees'> = async ({ app, canary, instances, of }) => ({
-  well: false,
-  saw: `${instances} of ${of} instances run the new version, as ${canary}`,
-  wanted: 'your decision',
-  remedy: `or return to the old one:  dcosctl run abandon --reason '…' && dcosctl apps rollback ${app}`,
-})

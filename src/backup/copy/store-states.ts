@@ -1,0 +1,76 @@
+// Looks at every store: whether it answers, its newest good backup, and what it lacks or has lost.
+import { because, remedyOf } from '../../base/errors.ts'
+import { mainStore } from '../../cluster/config/schema.ts'
+import { adviceFor, inStore, storeNames, withStoreTimeLimit } from '../../cluster/context/stores.ts'
+import type { WithStore } from '../../cluster/context/world.ts'
+import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import { findNewestGood, type NewestGood } from '../../store/newest-good.ts'
+import { oldestFirst } from '../../store/order.ts'
+import { wasRemoved } from '../../store/removed.ts'
+import { describeLoss, findLostBackup, type StoreProblem } from './lost.ts'
+
+/** As `status --json` prints it. */
+export interface StoreState {
+  readonly name: string
+  /** Its newest good backup. Missing if the store can't be read. */
+  readonly newest?: { readonly backup: string; readonly finished: string } | null
+  readonly problem: (StoreProblem & { readonly kind: 'unreachable' | 'lost' | 'behind' }) | null
+}
+
+export interface StoresSeen {
+  /** The main store first. */
+  readonly states: readonly StoreState[]
+  /** The newest good backup of all stores, and where it is. Without one, what the main store has, or why that is unknown. */
+  readonly best: (NewestGood & { readonly name: string; readonly where: string }) | { readonly unknown: string }
+}
+
+type Answered = NewestGood & { readonly name: string; readonly where: string; readonly loss: StoreProblem | undefined }
+type Look = Answered | { readonly name: string; readonly error: unknown }
+
+/** A store that fails is part of the answer. */
+export async function lookAtStores(world: WithStore): Promise<StoresSeen> {
+  const look = (name: string): Promise<Look> =>
+    withStoreTimeLimit(lookAt(inStore(world, name), name)).catch((error: unknown) => ({ name, error }))
+  const [main, ...copies] = await Promise.all([look(mainStore), ...storeNames(world).slice(1).map(look)])
+  const best = copies.reduce((one, other) => (isNewer(newestIn(other), newestIn(one)) ? other : one), main)
+  return {
+    states: await Promise.all([main, ...copies].map(one => stateOf(inStore(world, one.name), one, best))),
+    best: 'error' in best ? { unknown: because(best.error) } : best,
+  }
+}
+
+/** None if the cluster file has no store. */
+export const storeStates = async (world: WithStore): Promise<readonly StoreState[]> =>
+  world.file.store ? (await lookAtStores(world)).states : []
+
+async function lookAt(world: WithStore, name: string): Promise<Answered> {
+  const [found, loss] = await Promise.all([catalogOf(world).then(findNewestGood), findLostBackup(world)])
+  return { ...found, name, where: (await world.store()).where, loss: loss && (await describeLoss(world, loss)) }
+}
+
+const newestIn = (look: Look): AssessedBackup | undefined => ('error' in look ? undefined : look.newest)
+
+const isNewer = (one: AssessedBackup | undefined, than: AssessedBackup | undefined): boolean =>
+  one !== undefined && (than === undefined || (one.backup !== than.backup && oldestFirst(one, than) > 0))
+
+async function stateOf(world: WithStore, look: Look, best: Look): Promise<StoreState> {
+  const { name } = look
+  if ('error' in look) {
+    const next = [remedyOf(look.error) ?? adviceFor(name, 'see what to do:  dcosctl backup list')]
+    return {
+      name,
+      problem: { kind: 'unreachable', says: `Store ${name} can't be read: ${because(look.error)}.`, next },
+    }
+  }
+  const newest = look.newest ? { backup: look.newest.backup, finished: look.newest.finished } : null
+  if (look.loss) return { name, newest, problem: { kind: 'lost', ...look.loss } }
+  const lacked = isNewer(newestIn(best), look.newest) ? newestIn(best)?.backup : undefined
+  if (
+    lacked === undefined ||
+    (await wasRemoved(await world.store(), world.file.cluster.name, lacked).catch(() => false))
+  )
+    return { name, newest, problem: null }
+  const says = `Store ${name} lacks a good copy of the newest backup, ${lacked}, which is in ${best.name}.`
+  return { name, newest, problem: { kind: 'behind', says, next: ['fill the gap:  dcosctl backup copy'] } }
+}

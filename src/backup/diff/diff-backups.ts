@@ -1,0 +1,163 @@
+// Runs `backup diff`.
+
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Writable } from 'node:stream'
+import { DcosctlError, wrongUsage } from '../../base/errors.ts'
+import { withScratchFolder } from '../../base/files/scratch-folder.ts'
+import { progressLine } from '../../base/text/progress-line.ts'
+import { toStderr } from '../../base/text/terminal.ts'
+import { adviceFor, inStore } from '../../cluster/context/stores.ts'
+import type { World } from '../../cluster/context/world.ts'
+import { hex } from '../../formats/zookeeper/damage.ts'
+import { diffStates, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
+import { isInSubtree } from '../inspect/subtree.ts'
+import { writeLines } from '../inspect/write-lines.ts'
+import { locateBackup } from '../read/locate-backup.ts'
+import { diffText } from './diff-text.ts'
+import { type DiffSource, type OpenedSnapshot, openSnapshot } from './opened-snapshot.ts'
+import { diffResources, notCompared, type ResourceChange } from './resources.ts'
+import { backupSource, liveSource } from './sources.ts'
+import { sayWhatNext } from './what-next.ts'
+import { ZnodeSummary } from './znode-summary.ts'
+
+export interface DiffFlags {
+  readonly path?: string | undefined
+  readonly all: boolean
+  readonly stat: boolean
+  readonly store?: string | undefined
+  readonly identity?: string | undefined
+  readonly exitCode: boolean
+  readonly json: boolean
+}
+
+const live = 'live'
+const firstNames = 5
+const firstResources = 20
+
+/** @returns an error only for `--exit-code`, if there is a difference */
+export async function diffBackups(
+  world: World,
+  names: readonly [string, string],
+  flags: DiffFlags,
+  out: Writable,
+): Promise<DcosctlError | undefined> {
+  if (flags.path !== undefined && !flags.path.startsWith('/'))
+    throw wrongUsage(`--path ${flags.path}: a path starts with /.`)
+  const first = await sourceNamed(world, names[0], flags)
+  const [before, after] = [first.source, (await sourceNamed(world, names[1], flags)).source]
+  const line = progressLine(process.stderr)
+  const differ = await withScratchFolder(roomFor([before, after]), async folder => {
+    const sides = await openBoth([before, after], folder, line.show).finally(() => line.close())
+    return flags.json ? writeJson(sides, flags, out) : writeText(first.world, sides, flags, out)
+  })
+  if (!differ || !flags.exitCode) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: `${names[0]} and ${names[1]} differ.`,
+    state: 'Nothing was changed.',
+  })
+}
+
+/** `world`: with the store that has it. */
+async function sourceNamed(
+  opened: World,
+  name: string,
+  flags: DiffFlags,
+): Promise<{ readonly source: DiffSource; readonly world: World }> {
+  if (name === live) return { source: await liveSource(opened, new AbortController().signal), world: opened }
+  const { backup, store } = await locateBackup(opened, name, flags.store)
+  const world = inStore(opened, store)
+  return { source: await backupSource(world, await world.store(), backup, flags.identity), world }
+}
+
+/** Bytes of ZooKeeper's files. Unknown for a live cluster. */
+const roomFor = (sources: readonly DiffSource[]): number =>
+  sources
+    .flatMap(({ objects }) => objects)
+    .filter(({ kind }) => kind === 'zookeeper-files')
+    .reduce((sum, { plainBytes = 0 }) => sum + plainBytes, 0)
+
+type Sides = readonly [OpenedSnapshot, OpenedSnapshot]
+
+async function openBoth(
+  sources: readonly [DiffSource, DiffSource],
+  folder: string,
+  say: (text: string) => void,
+): Promise<Sides> {
+  const places = [join(folder, 'before'), join(folder, 'after')] as const
+  for (const place of places) await mkdir(place, { mode: 0o700 })
+  return [await openSnapshot(sources[0], places[0], say), await openSnapshot(sources[1], places[1], say)]
+}
+
+/** Nothing if one side has no files of ZooKeeper. */
+async function* znodeDifferences([before, after]: Sides, path: string | undefined): AsyncGenerator<ZnodeDifference> {
+  if (!before.zookeeper || !after.zookeeper) return
+  yield* diffStates(before.zookeeper.state, after.zookeeper.state, path === undefined ? undefined : isInSubtree(path))
+}
+
+const resourceChanges = ([before, after]: Sides, { path }: DiffFlags): readonly ResourceChange[] =>
+  path === undefined ? diffResources(before.resources, after.resources) : []
+
+async function writeText(world: World, sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
+  const { all, stat, path } = flags
+  const [before, after] = sides
+  const summary = new ZnodeSummary({ path, stat, keep: all ? Number.POSITIVE_INFINITY : firstNames })
+  const deleted = new Set<string>()
+  for await (const difference of znodeDifferences(sides, path)) {
+    const isLost = summary.add(difference) && difference.change === 'deleted' && !difference.ephemeral
+    if (isLost && deleted.size < firstNames) deleted.add(difference.path.split('/', 2).join('/'))
+  }
+  const changes = resourceChanges(sides, flags)
+  const text = diffText({
+    before,
+    after,
+    changes,
+    stat,
+    hasResources: path === undefined,
+    groups: summary.groups,
+    separate: summary.separate,
+    mostResources: all ? Number.POSITIVE_INFINITY : firstResources,
+  })
+  await writeLines([text], out)
+  const isWithCluster = after.name === live && before.name !== live
+  const hint = isWithCluster && !flags.exitCode && (await sayWhatNext(world, before.name, { deleted, changes }, flags))
+  if (hint) toStderr(`\n${adviceFor(flags.store, hint)}\n`)
+  return changes.length + summary.groups.length > 0
+}
+
+/** Writes the two sides first, then each difference as it is found. */
+async function writeJson(sides: Sides, flags: DiffFlags, out: Writable): Promise<boolean> {
+  const changes = resourceChanges(sides, flags)
+  const summary = new ZnodeSummary({ path: flags.path, stat: flags.stat, keep: 0 })
+  async function* lines() {
+    yield JSON.stringify(sidesJson(sides))
+    for (const change of changes) yield JSON.stringify(change)
+    for await (const difference of znodeDifferences(sides, flags.path))
+      if (summary.add(difference)) yield JSON.stringify(znodeJson(difference))
+  }
+  await writeLines(lines(), out)
+  return changes.length + summary.groups.length > 0
+}
+
+/** A line of `backup diff --json`. */
+export type DiffLine = ReturnType<typeof sidesJson | typeof znodeJson> | ResourceChange
+
+const sidesJson = ([before, after]: Sides) => ({
+  before: sideJson(before),
+  after: sideJson(after),
+  notCompared: notCompared(before.resources, after.resources),
+})
+
+const sideJson = ({ name, zookeeper }: OpenedSnapshot) => ({
+  name,
+  zookeeper: zookeeper ? { zxid: hex(zookeeper.zxid), znodes: zookeeper.znodes } : null,
+})
+
+function znodeJson({ path, change, ephemeral, before, after }: ZnodeDifference) {
+  const short = (znode: ZnodeDifference['before']) => {
+    if (!znode) return undefined
+    const { bytes, version, mzxid, mtime } = znode
+    return { bytes, version, mzxid: hex(mzxid), mtime }
+  }
+  return { kind: 'znode', path, change, ephemeral, before: short(before), after: short(after) }
+}

@@ -1,0 +1,91 @@
+// A backup may hold the damage already. Finds for each app, or for one path, the last backup that had it otherwise.
+
+import { withScratchFolder } from '../../base/files/scratch-folder.ts'
+import { counted, listSome } from '../../base/text/list-some.ts'
+import { waitingFor } from '../../base/text/waiting.ts'
+import { points } from '../../base/text/wrap.ts'
+import { isWithin } from '../../clients/marathon/ids.ts'
+import type { World } from '../../cluster/context/world.ts'
+import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import { diffStates } from '../../formats/zookeeper/diff-states.ts'
+import { isInSubtree } from '../inspect/subtree.ts'
+import { type OpenedSnapshot, openSnapshot } from './opened-snapshot.ts'
+import { diffResources } from './resources.ts'
+import { backupSource } from './sources.ts'
+
+export type Searched = { readonly path: string } | { readonly group: string }
+
+/** It is only a hint, and a large ZooKeeper takes its time. No further backup is begun after these milliseconds. */
+const searchTimeoutMs = 15_000
+const looksBack = 31
+const mostShown = 5
+
+/** Empty if older backups are the same. One that can't be opened ends the search. */
+export async function sayEarlierStates(
+  world: World,
+  backup: string,
+  searched: Searched,
+  identity: string | undefined,
+): Promise<string> {
+  const found = new Map<string, string>()
+  const began = performance.now()
+  const opened = async (name: string, use: (snapshot: OpenedSnapshot) => Promise<void>): Promise<void> => {
+    const source = await backupSource(world, await world.store(), name, identity)
+    const objects = source.objects.filter(
+      ({ kind }) => kind === ('path' in searched ? 'zookeeper-files' : 'marathon-groups'),
+    )
+    await withScratchFolder(objects[0]?.plainBytes ?? 0, async folder =>
+      use(await openSnapshot({ ...source, objects }, folder, () => {})),
+    )
+  }
+  const search = opened(backup, async later => {
+    for await (const name of olderThan(world, later.name)) {
+      await opened(name, async earlier => {
+        for (const [what, how] of await differences(earlier, later, searched))
+          if (!found.has(what)) found.set(what, `${what}: ${name} (${how})`)
+      })
+      if (found.size >= ('path' in searched ? 1 : mostShown) || performance.now() - began > searchTimeoutMs) return
+    }
+  })
+  await waitingFor('the backups before', backup, search).catch(() => undefined)
+  const lines = points([...found.values()].slice(0, mostShown))
+  return found.size === 0
+    ? ''
+    : ['This backup may hold the damage already. The last ones before a change:', ...lines].join('\n')
+}
+
+/** Newest first, and only those that somebody trusted has signed. */
+async function* olderThan(world: World, backup: string): AsyncGenerator<string> {
+  let count = 0
+  let isOlder = false
+  for await (const each of (await catalogOf(world)).newestFirst()) {
+    if (isOlder && each.is === 'whole' && each.signed.by === 'trusted') yield each.backup
+    if (isOlder && ++count === looksBack) return
+    isOlder ||= each.backup === backup
+  }
+}
+
+/** What was only added since is no damage. */
+async function differences(
+  earlier: OpenedSnapshot,
+  later: OpenedSnapshot,
+  searched: Searched,
+): Promise<readonly (readonly [what: string, how: string])[]> {
+  if ('group' in searched)
+    return diffResources(earlier.resources, later.resources)
+      .filter(({ name, change }) => change !== 'added' && name.startsWith('/') && isWithin(name, searched.group))
+      .map(({ name, change, fields }) => [
+        name,
+        change === 'removed' ? 'deleted since' : `changed since: ${listSome(fields.map(({ field }) => field))}`,
+      ])
+  if (!earlier.zookeeper || !later.zookeeper) return []
+  const count = { deleted: 0, changed: 0 }
+  for await (const { change, ephemeral } of diffStates(
+    earlier.zookeeper.state,
+    later.zookeeper.state,
+    isInSubtree(searched.path),
+  ))
+    if (!ephemeral && change !== 'created' && change !== 'stat') count[change === 'deleted' ? 'deleted' : 'changed']++
+  const how = `${counted(count.deleted, 'znode')} deleted since, ${count.changed} changed`
+  return count.deleted + count.changed === 0 ? [] : [[searched.path, how]]
+}

@@ -1,0 +1,125 @@
+// Reads apps, agents, quotas and so on from answers of Mesos, Marathon and Metronome.
+
+import { z } from 'zod'
+import { appsAndPodsIn } from '../../clients/marathon/apps-in-groups.ts'
+import { asMarathonShows } from '../../clients/marathon/definition.ts'
+import { group } from '../../clients/marathon/groups.ts'
+import type { Kind } from '../../clients/marathon/rules/interpret.ts'
+import { schedulesOf, specOf } from '../../clients/metronome/definition.ts'
+import { jobs } from '../../clients/metronome/metronome.ts'
+import { sayDuration } from '../../cluster/config/duration.ts'
+import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
+import { type Registry, registry } from '../../formats/replicated-log/registry.ts'
+import { agentsInLog } from '../verify/compare-agents.ts'
+import type { Resources } from './resources.ts'
+
+const all = () => true
+
+/** All others may contain secrets: we show that they changed, but not their values. */
+const plainFields = new Set([
+  'instances',
+  'cpus',
+  'mem',
+  'disk',
+  'gpus',
+  'role',
+  'container.docker.image',
+  'container.type',
+])
+
+/** Takes an answer of `/v2/groups`. */
+export function readMarathon(body: unknown): readonly Resources[] {
+  const held = appsAndPodsIn(group.parse(body))
+  const resources = (kind: string, which: Kind): Resources => ({
+    kind,
+    items: new Map(
+      held.filter(each => each.kind === which).map(({ id, definition }) => [id, asMarathonShows(which, definition)]),
+    ),
+    shown: field => plainFields.has(field),
+  })
+  return [resources('Marathon apps', 'app'), resources('Marathon pods', 'pod')]
+}
+
+/** Takes an answer of Metronome's `/v1/jobs`. */
+export const readMetronome = (body: unknown): readonly Resources[] => [
+  {
+    kind: 'Metronome jobs',
+    items: new Map(
+      jobs.parse(body).map(job => [job.id, { ...specOf(job), schedules: Object.fromEntries(schedulesOf(job)) }]),
+    ),
+    shown: field => plainFields.has(field.replace(/^run\./, '')),
+  },
+]
+
+/** Takes an answer of the leading master's `/registrar(1)/registry`. */
+export function readRegistry(body: unknown): readonly Resources[] {
+  const seen = registry.parse(body)
+  const list = (kind: string, items: readonly (readonly [string, unknown])[]): Resources => ({
+    kind,
+    items: new Map(items),
+    shown: all,
+  })
+  const ids = ({ slaves }: Registry['gone']) => slaves.map(({ id }) => [id.value, {}] as const)
+  return [
+    list(
+      'Mesos agents',
+      seen.slaves.slaves.map(({ info }) => [agentName(info.id.value, info.hostname), { attributes: info.attributes }]),
+    ),
+    list('Unreachable agents', ids(seen.unreachable)),
+    list('Agents marked gone', ids(seen.gone)),
+    list('Quotas', [
+      ...seen.quotas.map(({ info }) => [info.role, info] as const),
+      ...seen.quota_configs.map(each => [each.role, each] as const),
+    ]),
+    list(
+      'Weights',
+      seen.weights.map(({ info }) => [info.role, { weight: info.weight }]),
+    ),
+    list('Machines under maintenance', seen.schedules.flatMap(({ windows }) => windows).flatMap(machinesOf)),
+    list(
+      'Minimum capabilities',
+      seen.minimum_capabilities.map(({ capability }) => [capability, {}]),
+    ),
+  ]
+}
+
+function machinesOf({ machine_ids, unavailability }: Registry['schedules'][number]['windows'][number]) {
+  const { start, duration } = unavailability
+  const window = {
+    from: new Date(Number(start.nanoseconds / 1_000_000n)).toISOString(),
+    ...(duration ? { for: sayDuration(Number(duration.nanoseconds) / 1e9) } : {}),
+  }
+  return machine_ids.map(({ hostname, ip }) => [hostname || ip, window] as const)
+}
+
+const agentName = (id: string, hostname: string): string => `${hostname} (${id})`
+
+export function readLogAgents(verdicts: readonly LogVerdict[]): readonly Resources[] {
+  const agents = agentsInLog('', verdicts).flatMap(({ agents }) => [...agents])
+  const items = new Map(agents.map(([id, hostname]) => [agentName(id, hostname), {}]))
+  return [{ kind: 'Agents in the replicated log', items, shown: all }]
+}
+
+/** These name the master itself, so they differ after a change of leader. */
+const flagsOfOneMaster = new Set(['advertise_ip', 'hostname', 'ip'])
+
+const secretFlags = /credential|secret|password|acls|key|auth/i
+
+/** Takes an answer of `/flags`. Never shows users and passwords in URLs. */
+export function readFlags(body: unknown): readonly Resources[] {
+  const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(body)
+  const items = new Map(
+    Object.entries(flags)
+      .filter(([name]) => !flagsOfOneMaster.has(name))
+      .map(([name, value]) => [name, secretFlags.test(name) ? { value } : value.replace(/\/\/[^/@]*@/, '//***@')]),
+  )
+  // Secret flags are objects, whose fields are not shown.
+  return [{ kind: 'Mesos flags', items, shown: field => field === '' }]
+}
+
+export function readVersions(versions: Readonly<Record<string, string | undefined>>): readonly Resources[] {
+  const known = Object.entries(versions).flatMap(([name, version]) =>
+    version === undefined ? [] : [[name, version] as const],
+  )
+  return known.length === 0 ? [] : [{ kind: 'Versions', items: new Map(known), shown: all }]
+}

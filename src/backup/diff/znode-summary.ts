@@ -1,0 +1,88 @@
+// Counts ZooKeeper's differences by subtree, and keeps the first of them.
+import type { ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
+import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
+
+export interface SubtreeChanges {
+  readonly subtree: string
+  created: number
+  deleted: number
+  data: number
+  acl: number
+  stat: number
+  /** The first ones, or all. */
+  readonly first: ZnodeDifference[]
+}
+
+/** These change all the time, so they are counted separately. */
+const separateNames = ['ephemeral znodes', '/dcosctl', '/zookeeper'] as const
+type SeparateGroup = (typeof separateNames)[number]
+
+export interface Options {
+  /** Its children are the subtrees. */
+  readonly path: string | undefined
+  /** How many differences to keep in each subtree. */
+  readonly keep: number
+  /** Whether a change of `stat` alone counts. */
+  readonly stat: boolean
+}
+
+export class ZnodeSummary {
+  readonly #options: Options
+  readonly #groups = new Map<string, SubtreeChanges>()
+  readonly #separate = new Map<SeparateGroup, SubtreeChanges>()
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  /** Returns whether it counts. */
+  add(difference: ZnodeDifference): boolean {
+    if (difference.change === 'stat' && !this.#options.stat) return false
+    const separate = separateGroupOf(difference)
+    const group = separate
+      ? groupIn(this.#separate, separate)
+      : groupIn(this.#groups, subtreeOf(difference.path, this.#options.path))
+    count(group, difference)
+    if (group.first.length < this.#options.keep) group.first.push(difference)
+    return true
+  }
+
+  get groups(): readonly SubtreeChanges[] {
+    return [...this.#groups.values()]
+  }
+
+  get separate(): readonly SubtreeChanges[] {
+    return separateNames.flatMap(name => this.#separate.get(name) ?? [])
+  }
+}
+
+function groupIn<K extends string>(groups: Map<K, SubtreeChanges>, key: K): SubtreeChanges {
+  const known = groups.get(key)
+  if (known) return known
+  const made: SubtreeChanges = { subtree: key, created: 0, deleted: 0, data: 0, acl: 0, stat: 0, first: [] }
+  groups.set(key, made)
+  return made
+}
+
+export const totalOf = ({ created, deleted, data, acl, stat }: SubtreeChanges): number =>
+  created + deleted + data + acl + stat
+
+function separateGroupOf({ path, ephemeral }: ZnodeDifference): SeparateGroup | undefined {
+  if (isAtOrBelow(path, '/dcosctl')) return '/dcosctl'
+  if (isAtOrBelow(path, '/zookeeper')) return '/zookeeper'
+  return ephemeral ? 'ephemeral znodes' : undefined
+}
+
+/** `/a/b/c` becomes `/a` or, below `/a`, `/a/b`. */
+function subtreeOf(path: string, from: string | undefined): string {
+  const above = from === undefined || from === '/' ? '' : from.replace(/\/+$/, '')
+  const end = path.indexOf('/', above.length + 1)
+  return end < 0 ? path : path.slice(0, end)
+}
+
+function count(group: SubtreeChanges, { change }: ZnodeDifference): void {
+  if (change === 'data and acl') {
+    group.data++
+    group.acl++
+  } else group[change]++
+}

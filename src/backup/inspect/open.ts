@@ -1,0 +1,107 @@
+// Opens a folder or an archive for `inspect`.
+import { readFile, stat } from 'node:fs/promises'
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import { Failed, hasCode, wrongUsage } from '../../base/errors.ts'
+import type { Note } from '../../formats/zookeeper/damage.ts'
+import type { DataFiles } from '../../formats/zookeeper/data-files.ts'
+import { openFiles } from '../../formats/zookeeper/open-files.ts'
+import { type Manifest, ManifestError, manifestName, parseManifest } from '../../store/manifest.ts'
+
+const archive = /\.(tar|tar\.gz|tgz|tar\.zst)$/
+
+/** Nothing in an archive can be trusted if it can't be read to its end. */
+export class BrokenArchive extends Failed {
+  override readonly name = 'BrokenArchive'
+  constructor(path: string, cause: unknown) {
+    super(`${basename(path)} can't be read to its end`, { cause })
+  }
+}
+
+/** Errors of the operating system name a system call. Others mean a damaged archive. */
+const isFromDisk = (error: unknown): boolean => error instanceof Error && 'syscall' in error
+
+/**
+ * @throws DcosctlError USAGE if it does not exist or is of another kind
+ * @throws BrokenArchive, also while a file is read
+ */
+export async function openForInspection(path: string): Promise<DataFiles> {
+  await requireArchive(path)
+  const readable = async <T>(reading: () => Promise<T>): Promise<T> => {
+    try {
+      return await reading()
+    } catch (error) {
+      throw isFromDisk(error) ? error : new BrokenArchive(path, error)
+    }
+  }
+  const files = await readable(() => openFiles(path))
+  async function* open(name: string): AsyncGenerator<Uint8Array> {
+    const pieces = files.open(name)[Symbol.asyncIterator]()
+    try {
+      for (;;) {
+        const next = await readable(() => pieces.next())
+        if (next.done) return
+        yield next.value
+      }
+    } finally {
+      await pieces.return?.()
+    }
+  }
+  return { ...files, open }
+}
+
+async function requireArchive(path: string): Promise<void> {
+  const seen = await stat(path).catch((error: unknown) => {
+    if (!hasCode(error, 'ENOENT', 'ENOTDIR')) throw error
+    throw wrongUsage(`There is no ${path}.`, 'name a folder, or a .tar, .tar.gz or .tar.zst')
+  })
+  if (path.endsWith('.age')) {
+    const plain = basename(path, '.age')
+    throw wrongUsage(`${path} is encrypted.`, `age --decrypt --identity KEYFILE --output ${plain} ${path}`)
+  }
+  if (!seen.isDirectory() && !archive.test(path)) {
+    throw wrongUsage(
+      `${path} is neither a folder nor a .tar, .tar.gz or .tar.zst.`,
+      'to see one snapshot or log, name the folder that it is in',
+    )
+  }
+}
+
+/** What a manifest says about an archive. */
+export interface Recorded {
+  /** The last transaction that may be in the archive's snapshot. */
+  readonly fuzzEnd: bigint | undefined
+  readonly notes: readonly Note[]
+}
+
+/** From the manifest two folders up, if somebody downloaded the whole backup. */
+export async function recordedBeside(path: string): Promise<Recorded> {
+  const backup = dirname(dirname(resolve(path)))
+  const bytes = await readFile(join(backup, manifestName)).catch((error: unknown) => {
+    if (isFromDisk(error)) return undefined
+    throw error
+  })
+  if (!bytes) return nothingRecorded
+  try {
+    const name = relative(backup, resolve(path))
+    const object = parseManifest(bytes).objects.find(one => one.name === name)
+    return object ? recordedOf(object, path, (await stat(path)).size) : nothingRecorded
+  } catch (error) {
+    if (!(error instanceof ManifestError)) throw error
+    return noted({ file: manifestName, offset: 0, expected: 'the manifest as it was written', saw: error.message })
+  }
+}
+
+const nothingRecorded: Recorded = { fuzzEnd: undefined, notes: [] }
+const noted = (note: Note): Recorded => ({ fuzzEnd: undefined, notes: [note] })
+
+function recordedOf({ bytes, content }: Manifest['objects'][number], path: string, size: number): Recorded {
+  if (size !== bytes) {
+    return noted({
+      file: basename(path),
+      offset: 0,
+      expected: `${bytes} bytes, as ${manifestName} says`,
+      saw: `${size}`,
+    })
+  }
+  return { fuzzEnd: content.kind === 'zookeeper-files' ? BigInt(content.fuzzEnd) : undefined, notes: [] }
+}

@@ -1,0 +1,62 @@
+// Runs `inspect replicated-log`.
+import { because, DcosctlError } from '../../base/errors.ts'
+import type { LogName, LogVerdict } from '../../formats/replicated-log/archive.ts'
+import { checkLogs } from './check-logs.ts'
+import { BrokenArchive } from './open.ts'
+import { logPage, sayDamage } from './replicated-log-text.ts'
+
+interface Inspected {
+  readonly text: string
+  /** Describes the chosen log, or else the first one. */
+  readonly json: Partial<Extract<LogVerdict, { sound: true }>['description']>
+  /** Why the exit code is not 0. */
+  readonly ending: DcosctlError | undefined
+}
+
+/** @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if no log can be read */
+export async function inspectReplicatedLog(
+  path: string,
+  chosen: LogName | undefined,
+  json: boolean,
+): Promise<Inspected> {
+  const found = await checkedLogs(path, chosen)
+  const verdicts = json ? found.slice(0, 1) : found
+  const [first] = verdicts
+  const ending = logError(path, verdicts)
+  if (json && ending && !first?.sound) throw ending
+  return { text: logPage(verdicts), json: first?.sound ? first.description : {}, ending }
+}
+
+async function checkedLogs(path: string, chosen: LogName | undefined): Promise<readonly LogVerdict[]> {
+  try {
+    return await checkLogs(path, chosen)
+  } catch (error) {
+    if (!(error instanceof BrokenArchive)) throw error
+    throw new DcosctlError('CHECK_FAILED', {
+      what: `The data in ${path} can't be verified: ${because(error)}.`,
+      state: 'Nothing was changed.',
+      cause: error,
+    })
+  }
+}
+
+function logError(path: string, verdicts: readonly LogVerdict[]): DcosctlError | undefined {
+  const damaged = verdicts.filter(verdict => !verdict.sound)
+  const state = 'Nothing was changed.'
+  const next = ['look at the log of another master, or at an older backup']
+  if (damaged.length > 0) {
+    const what = damaged.map(
+      verdict => `The data in ${verdict.log} of ${path} can't be verified: ${sayDamage(verdict)}.`,
+    )
+    return new DcosctlError('CHECK_FAILED', { what: what.join(' '), state, next })
+  }
+  const concerns = verdicts.flatMap(verdict =>
+    verdict.sound ? verdict.concerns.map(each => `${verdict.log}: ${each}`) : [],
+  )
+  if (concerns.length === 0) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: `${path} is intact, but don't restore a cluster from it: ${concerns.join('; ')}.`,
+    state,
+    next,
+  })
+}

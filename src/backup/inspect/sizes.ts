@@ -1,0 +1,102 @@
+// Measures subtrees of ZooKeeper, and finds znodes without an ACL.
+import { isOfCluster } from '../../cluster/dcos/znodes.ts'
+import { isOpen } from '../../formats/zookeeper/acl.ts'
+import { renderPath } from '../../formats/zookeeper/print-tree.ts'
+import type { Znode } from '../../formats/zookeeper/tree.ts'
+import { isInSubtree, keyOf } from './subtree.ts'
+
+/** Sizes are bytes of data; a znode without data counts as 0. */
+export interface Sizes {
+  readonly znodes: number
+  readonly bytes: number
+  readonly min: number
+  readonly mean: number
+  /** At least 99 % of the znodes are not larger (nearest rank). */
+  readonly p99: number
+  readonly max: number
+  /** Their ACL is just world:anyone:cdrwa, so anybody who reaches ZooKeeper can change them. */
+  readonly withoutAcl: number
+}
+
+export interface Stats {
+  readonly whole: Sizes
+  readonly subtrees: readonly (Sizes & { readonly path: string })[]
+  /** Top-level znodes that DC/OS did not create: somebody else uses this ensemble. */
+  readonly foreign: readonly string[]
+}
+
+/** `depth`: how many names make a subtree. `below`: the path to start from. */
+export async function statsOf(
+  batches: AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>,
+  depth: number,
+  below = '/',
+): Promise<Stats> {
+  const root = keyOf(below)
+  const isIn = isInSubtree(below)
+  const groups = new Map<string, Count>()
+  const whole = new Count()
+  const foreign = new Set<string>()
+  const add = ([key, znode]: readonly [key: string, znode: Znode]) => {
+    const top = firstNames(key, '', 1)
+    if (top !== '' && !isOfCluster(top)) foreign.add(renderPath(top))
+    if (!isIn(key)) return
+    const name = firstNames(key, root, depth)
+    const group = groups.get(name) ?? new Count()
+    groups.set(name, group)
+    group.add(znode)
+    whole.add(znode)
+  }
+  for await (const batch of batches) for (const each of batch) add(each)
+  const subtrees = [...groups].map(([key, count]) => ({ path: renderPath(key), ...count.sizes() }))
+  subtrees.sort((a, b) => (a.path < b.path ? -1 : 1))
+  return { whole: whole.sizes(), subtrees, foreign: [...foreign].sort() }
+}
+
+/** The first `depth` names below `root`. */
+function firstNames(key: string, root: string, depth: number): string {
+  let end = root.length
+  for (let left = depth; left > 0 && end < key.length; left--) {
+    const next = key.indexOf('/', end + 1)
+    end = next < 0 ? key.length : next
+  }
+  return key.slice(0, end)
+}
+
+/** Counts how often each size occurs, because few sizes differ. */
+class Count {
+  readonly #times = new Map<number, number>()
+  #znodes = 0
+  #bytes = 0
+  #withoutAcl = 0
+
+  add({ data, acl }: Znode): void {
+    const size = data?.length ?? 0
+    this.#times.set(size, (this.#times.get(size) ?? 0) + 1)
+    this.#znodes++
+    this.#bytes += size
+    if (acl && isOpen(acl)) this.#withoutAcl++
+  }
+
+  sizes(): Sizes {
+    const ascending = [...this.#times].sort(([a], [b]) => a - b)
+    const mean = this.#znodes === 0 ? 0 : this.#bytes / this.#znodes
+    return {
+      znodes: this.#znodes,
+      bytes: this.#bytes,
+      min: ascending.at(0)?.[0] ?? 0,
+      mean: Math.round(mean * 10) / 10,
+      p99: atRank(ascending, Math.ceil(0.99 * this.#znodes)),
+      max: ascending.at(-1)?.[0] ?? 0,
+      withoutAcl: this.#withoutAcl,
+    }
+  }
+}
+
+function atRank(ascending: readonly (readonly [size: number, times: number])[], rank: number): number {
+  let seen = 0
+  for (const [size, times] of ascending) {
+    seen += times
+    if (seen >= rank) return size
+  }
+  return 0
+}

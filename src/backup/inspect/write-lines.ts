@@ -1,0 +1,30 @@
+// Writes lines as fast as they are read, and stops quietly when the reader does, as `head` does.
+import type { Writable } from 'node:stream'
+import { escapeControls } from '../../base/text/terminal.ts'
+
+const batchChars = 64 * 1024
+
+/** False if `out` takes no more. For stdout, bin/guard-output.js decides whether that is an error. */
+export async function writeLines(lines: Iterable<string> | AsyncIterable<string>, out: Writable): Promise<boolean> {
+  let batch = ''
+  for await (const line of lines) {
+    batch += `${line}\n`
+    if (batch.length < batchChars) continue
+    if (!(await written(batch, out))) return false
+    batch = ''
+  }
+  return batch === '' || written(batch, out)
+}
+
+function written(text: string, out: Writable): Promise<boolean> {
+  if (out.destroyed || out.writableEnded) return Promise.resolve(false)
+  return new Promise(resolve => {
+    // Without a listener, an error would end the process before the callback runs.
+    const ignore = () => {}
+    out.once('error', ignore)
+    out.write(escapeControls(text), error => {
+      out.off('error', ignore)
+      resolve(!error)
+    })
+  })
+}

@@ -1,0 +1,65 @@
+// Explains why `inspect zookeeper` exits with 3.
+import { DcosctlError } from '../../base/errors.ts'
+import { hex, type Note } from '../../formats/zookeeper/damage.ts'
+import type { Proven, Unproven } from '../../formats/zookeeper/data-files.ts'
+import { noteText } from './zookeeper-text.ts'
+
+/** Damage starts at the first note. The output has them all. */
+const firstNote = (notes: readonly Note[]): string => {
+  const [first, ...more] = notes
+  return first ? ` ${noteText(first)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
+}
+
+/** Undefined if the state is exact and the one that you asked for. */
+export function inspectionError(
+  path: string,
+  inspection: Proven | Unproven,
+  asked: bigint | undefined,
+): DcosctlError | undefined {
+  const { claim, notes } = inspection
+  const another = 'look at another member of the ensemble, or at an older backup'
+  if (claim === 'exact') return undefined
+  if (claim === 'none') {
+    const fuzz = notes.some(({ expected }) => expected.includes('--fuzz-end'))
+    return new DcosctlError('CHECK_FAILED', {
+      what: `The data in ${path} can't be verified: ${inspection.reason}.${firstNote(notes)}`,
+      state: 'No znode was printed; nothing was changed.',
+      next: [
+        ...(fuzz
+          ? [
+              `if you know what srvr said once the snapshot was written:  dcosctl inspect zookeeper ${path} --fuzz-end ZXID`,
+            ]
+          : []),
+        another,
+      ],
+    })
+  }
+  const reached = hex(inspection.zxid)
+  const what =
+    asked !== undefined && inspection.zxid < asked
+      ? `${path} reaches only to ${reached}, not to ${hex(asked)}.${firstNote(notes)}`
+      : `${path} is complete only up to ${reached}.${firstNote(notes)}`
+  return new DcosctlError('CHECK_FAILED', {
+    what,
+    state: `What was printed is the state at ${reached}; later transactions are missing in these files. Nothing was changed.`,
+    next: [another],
+  })
+}
+
+/** Undefined if `--log` was complete. */
+export function gapsError(path: string, gaps: readonly Note[]): DcosctlError | undefined {
+  if (gaps.length === 0) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: `Transactions are missing from the logs in ${path}.${firstNote(gaps)}`,
+    state: 'What was printed is all that is in them. Nothing was changed.',
+    next: ['look at the logs of another member of the ensemble'],
+  })
+}
+
+export function noSuchZnode(path: string, znode: string, { zxid }: { readonly zxid: bigint }): DcosctlError {
+  return new DcosctlError('CHECK_FAILED', {
+    what: `There is no ${znode} in ${path} at ${hex(zxid)}.`,
+    state: 'Nothing was changed.',
+    next: [`see whether it was deleted, when and by whom:  dcosctl inspect zookeeper ${path} --log --path ${znode}`],
+  })
+}

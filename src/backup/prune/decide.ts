@@ -1,0 +1,69 @@
+// Decides which backups stay: by your rules, and beyond them. `prune` and `copy` both ask here. Pure.
+import type { RetentionRules } from '../../plan/actions.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import { oldestFirst } from '../../store/order.ts'
+import { daysKeptAfterRestore } from '../../store/restored.ts'
+import { applyRetention, type RetentionDecision } from './retention.ts'
+import { findWaysBackFromUpgrades } from './upgrades.ts'
+import { findWaysBack, type WayBack } from './ways-back.ts'
+
+export interface PruneRules extends RetentionRules {
+  readonly shrinkLimit?: number | undefined
+}
+
+export interface Decided {
+  /** For the good backups, oldest first. No rule counts the others, and only you can remove them. */
+  readonly decisions: readonly RetentionDecision[]
+  /** These must be read back before another one is deleted. */
+  readonly reliedOn: readonly AssessedBackup[]
+}
+
+/** @param unreadable names of backups that could not be read back */
+export function decideRetention(
+  backups: readonly AssessedBackup[],
+  rules: PruneRules,
+  now: Date,
+  unreadable: ReadonlySet<string> = new Set(),
+): Decided {
+  const assessed = backups.toSorted(oldestFirst)
+  const good = assessed.filter(({ problem }) => !problem)
+  const decisions = new Map(applyRetention(good, rules).map(decision => [decision.backup, decision]))
+  const reliedOn = new Set<AssessedBackup>()
+
+  /** True if nothing else has kept it so far. */
+  const keep = (backup: string, because: string): boolean => {
+    const isNew = decisions.get(backup)?.isKept === false
+    if (isNew) decisions.set(backup, { backup, isKept: true, because })
+    return isNew
+  }
+  const keepWayBack = ({ because, candidates }: WayBack): boolean => {
+    const holders = holdersAmong(candidates, unreadable)
+    for (const one of holders) if (!one.hasArchivedObjects && !unreadable.has(one.backup)) reliedOn.add(one)
+    const reasonFor = (at: number) => (at === 0 ? because : `${holders[at - 1]?.backup} can't be read back`)
+    return holders.map(({ backup }, at) => keep(backup, reasonFor(at))).includes(true)
+  }
+
+  for (const { settledBy, ...way } of findWaysBackFromUpgrades(assessed, now))
+    if (keepWayBack(way) && settledBy !== undefined)
+      keep(settledBy, `the first after an upgrade: kept as long as ${way.candidates[0]?.backup}`)
+  for (const { backup, restored } of good) {
+    const until = restored && new Date(restored.getTime() + daysKeptAfterRestore * 86_400_000)
+    if (until && until > now) keep(backup, `a restore has read it: kept until ${until.toISOString().slice(0, 10)}`)
+  }
+  for (const way of findWaysBack(good, rules.shrinkLimit)) keepWayBack(way)
+  return { decisions: [...decisions.values()], reliedOn: [...reliedOn] }
+}
+
+/** Up to the first that can be read. Two archived ones are enough: else Glacier would end all pruning. */
+function holdersAmong(
+  candidates: readonly AssessedBackup[],
+  unreadable: ReadonlySet<string>,
+): readonly AssessedBackup[] {
+  const holders: AssessedBackup[] = []
+  for (const one of candidates) {
+    const wasArchived = holders.some(({ hasArchivedObjects }) => hasArchivedObjects)
+    holders.push(one)
+    if (one.hasArchivedObjects ? wasArchived : !unreadable.has(one.backup)) break
+  }
+  return holders
+}

@@ -1,0 +1,32 @@
+// Says what a store would lose with one of its backups. Pure.
+
+import { listAll } from '../../base/text/list-some.ts'
+import { mayRestore } from '../../store/assessment.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import { everyWhat } from '../../store/restorable.ts'
+import { restoreNames } from '../read/restorable-text.ts'
+import { findWaysBackFromUpgrades } from './upgrades.ts'
+import { findWaysBack } from './ways-back.ts'
+
+/** Sentences; none if other backups do as well. @param assessed all of the store, oldest first */
+export function describeRemoval(
+  removed: AssessedBackup,
+  assessed: readonly AssessedBackup[],
+  shrinkLimit: number | undefined,
+  now: Date,
+): readonly string[] {
+  const { backup, problem } = removed
+  const good = assessed.filter(one => !one.problem)
+  const others = good.filter(one => one !== removed)
+  if (!problem && others.length === 0) return [`${backup} is the ONLY good backup in this store.`]
+  const newest = good.at(-1) === removed ? [`${backup} is the NEWEST good backup in this store.`] : []
+  const last = `${newest.length > 0 ? 'It' : backup} is the LAST WAY BACK in this store:`
+  const lost = everyWhat.filter(what => mayRestore(removed, what) && !others.some(one => mayRestore(one, what)))
+  if (lost.length > 0)
+    return [...newest, `${last} no other good backup restores ${listAll(lost.map(what => restoreNames[what]))}.`]
+  // The newest one is the best way back of nearly every kind.
+  const way = [...findWaysBackFromUpgrades(assessed, now), ...findWaysBack(good, shrinkLimit)].find(
+    ({ candidates }) => candidates[0] === removed && (newest.length === 0 || candidates.length === 1),
+  )
+  return way ? [...newest, `${last} prune keeps it (${way.because}).`] : newest
+}

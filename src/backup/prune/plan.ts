@@ -1,0 +1,163 @@
+// Plans a prune, and shows which backups are kept or removed and why.
+
+import { prune } from '../../../runbooks/prune.ts'
+import { DcosctlError } from '../../base/errors.ts'
+import { mapParallel } from '../../base/parallel.ts'
+import { sayBytes } from '../../base/text/bytes.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import { foldText } from '../../base/text/wrap.ts'
+import { table } from '../../cli/table.ts'
+import { ageOf, parseDuration } from '../../cluster/config/duration.ts'
+import type { World } from '../../cluster/context/world.ts'
+import { catalogOf } from '../../cluster/discovery/newest-backup.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { notes } from '../../plan/words.ts'
+import { isFlawedButRestorable } from '../../store/assessment.ts'
+import { backupFolder, sayKept } from '../../store/backup-folder.ts'
+import { requestsAtOnce } from '../../store/backups.ts'
+import type { Backups } from '../../store/catalog.ts'
+import { manifestName } from '../../store/manifest.ts'
+import { oldestFirst } from '../../store/order.ts'
+import type { Store } from '../../store/store.ts'
+import { decideRetention, type PruneRules } from './decide.ts'
+import { strayUploads } from './discard-uploads.ts'
+import { pruneRulesOf } from './read-back.ts'
+import type { RetentionDecision } from './retention.ts'
+
+export interface PrunePlan {
+  readonly plan: DcosPlan
+  /** Oldest first. Backups that the store itself locks count as kept. */
+  readonly decisions: readonly RetentionDecision[]
+  readonly takenAt: ReadonlyMap<string, Date>
+  /** Those to delete whose days are over by this host's clock, but perhaps not by the store's. */
+  readonly inDoubt: ReadonlySet<string>
+}
+
+/** @throws DcosctlError USAGE if the cluster file has no `retention`; StoreError */
+export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
+  const { cluster, retention } = world.file
+  if (!retention) {
+    throw new DcosctlError('USAGE', {
+      what: 'The cluster file has no `retention` section, so dcosctl does not know which backups to keep.',
+      state: 'Nothing was deleted.',
+      next: ['add one, for example:  retention: { keep: { last: 3, daily: 14, weekly: 8, monthly: 12 } }'],
+    })
+  }
+  const { keep, zone } = retention
+  const leftoversAfter = parseDuration(retention.leftoversAfter) ?? 0
+  const store = await world.store()
+  const backups = await (await catalogOf(world, { now })).all()
+  const rules = pruneRulesOf(world, retention)
+  const found = decideRetention(backups.assessed, rules, now)
+  const isOld = (written: Date) => now.getTime() - written.getTime() >= leftoversAfter * 1000
+  const age = (written: Date) => ageOf(written, now, 1)
+  const { decisions, areLocksHidden } = await respectObjectLocks(world, store, found.decisions)
+  const remove = decisions.filter(({ isKept }) => !isKept)
+  const keptByStoreTime = keptAtLastWrite(backups, rules, now)
+  const inDoubt = remove.map(({ backup }) => backup).filter(backup => keptByStoreTime.has(backup))
+  const old = backups.leftovers.filter(({ lastWrite }) => isOld(lastWrite))
+  const uploads = (await strayUploads(store, cluster, backups)).filter(({ since }) => isOld(since))
+  const stays = await store.staysAfterRemoval()
+  const plan = prune({
+    cluster,
+    store: store.where,
+    rules: { keep, zone },
+    leftoversAfter,
+    remove,
+    leftovers: old.map(({ backup, bytes, lastWrite }) => ({
+      backup,
+      what: `${sayBytes(bytes)}, last write ${age(lastWrite)} ago`,
+    })),
+    uploads: [...new Set(uploads.map(({ key }) => key))],
+    notes: [
+      ...notes(
+        remove.length > 0 &&
+          found.reliedOn.length > 0 &&
+          `Before anything is deleted, dcosctl reads back ${listSome(found.reliedOn.map(({ backup }) => backup))}`,
+        inDoubt.length > 0 &&
+          `The days for which ${listSome(inDoubt)} must be kept are over by this host's clock. Before it deletes, dcosctl asks the store for the time`,
+      ),
+      ...notesOnKept(backups),
+      ...backups.leftovers
+        .filter(({ lastWrite }) => !isOld(lastWrite))
+        .map(
+          ({ backup, lastWrite }) =>
+            `${backup} is incomplete: interrupted or still being written. Last write ${age(lastWrite)} ago, deleted after ${retention.leftoversAfter}`,
+        ),
+      ...notes(stays?.says ?? false, areLocksHidden && hiddenLocks),
+    ],
+  })
+  const takenAt = new Map(backups.assessed.map(one => [one.backup, one.takenAt]))
+  return { plan, decisions, takenAt, inDoubt: new Set(inDoubt) }
+}
+
+/** Asking the store for the time writes to it. A listing shows only that its clock has passed that of the last write. */
+function keptAtLastWrite({ assessed }: Backups, rules: PruneRules, now: Date): ReadonlySet<string> {
+  const lastWriteMs = assessed.reduce((last, { written }) => Math.max(last, written.getTime()), 0)
+  if (lastWriteMs >= now.getTime()) return new Set()
+  const { decisions } = decideRetention(assessed, rules, new Date(lastWriteMs))
+  return new Set(decisions.flatMap(({ backup, isKept }) => (isKept ? backup : [])))
+}
+
+const hiddenLocks =
+  'Whether backups are locked is unknown: allow s3:GetObjectRetention, or set objectLock in the cluster file. A locked backup that is deleted stays as an old version'
+
+/** Object locks are known before, by asking for the manifest. */
+async function respectObjectLocks(
+  { file }: World,
+  store: Store,
+  decisions: readonly RetentionDecision[],
+): Promise<{ readonly decisions: readonly RetentionDecision[]; readonly areLocksHidden: boolean }> {
+  const locks = await mapParallel(decisions, requestsAtOnce, async ({ isKept, backup }) =>
+    isKept ? undefined : store.keptUntil(backupFolder(file.cluster, backup) + manifestName),
+  )
+  return {
+    decisions: decisions.map((decision, index) => {
+      const because = sayKept([locks[index]])
+      return because === undefined ? decision : { ...decision, isKept: true, because }
+    }),
+    areLocksHidden: locks.includes('unknown'),
+  }
+}
+
+function notesOnKept({ assessed, damaged, foreign, archived }: Backups): readonly string[] {
+  const notCounted = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
+  const newestGood = assessed.findLast(({ problem }) => !problem)
+  // One that restores may be the best there is, until a good backup has followed it.
+  const areReplaced =
+    newestGood && assessed.every(one => !isFlawedButRestorable(one) || oldestFirst(newestGood, one) > 0)
+  return notes(
+    ...notCounted.map(
+      ({ backup, kind, why }) =>
+        `${backup} is ${kind === 'damaged' ? 'damaged. It is ' : ''}kept, and the rules ignore it: ${why}`,
+    ),
+    notCounted.some(({ kind }) => kind === 'untrusted') &&
+      "If one of them is yours, sign it (--all signs all that have no signature):  dcosctl backup sign NAME --reason '…'",
+    notCounted.length > 0 &&
+      (areReplaced
+        ? "When you no longer need one of them, delete it:  dcosctl backup remove NAME --reason '…'"
+        : 'Delete none of them before you have a newer good backup:  dcosctl backup'),
+    notCounted.some(({ kind }) => kind === 'dated-in-future') &&
+      'Compare the clocks of this host and the store:  timedatectl',
+    ...damaged.map(({ backup, why }) => `${backup} is kept: its manifest is damaged: ${why}`),
+    ...archived.map(({ backup }) => `${backup} is kept: it is archived`),
+    ...foreign.map(({ backup, clusterId }) => `${backup} is kept: it belongs to cluster ${clusterId}`),
+  )
+}
+
+export function pruneTable({ plan, decisions, takenAt, inDoubt }: PrunePlan, now: Date): string {
+  const rows = decisions.map(({ backup, isKept, because }) => [
+    isKept ? 'keep' : 'delete',
+    backup,
+    ageOf(takenAt.get(backup) ?? now, now, 1),
+    inDoubt.has(backup) ? `${because}; only if the store's clock agrees` : because,
+  ])
+  const rest = plan.stages.flatMap(({ id, parts }) => (id === 'clear' ? parts.map(({ title }) => title) : []))
+  const lines = [...rest, ...plan.notes].flatMap(line => foldText(line.includes(':  ') ? line : `${line}.`))
+  const head = `${plan.title}: ${inDoubt.size > 0 ? 'up to ' : ''}${rows.filter(([what]) => what === 'delete').length} of ${rows.length} will be deleted.`
+  return [
+    head,
+    ...(rows.length === 0 ? [] : ['', table(['', 'backup', 'age', 'reason'], rows, [6, 23, 9], false)]),
+    ...(lines.length === 0 ? [] : ['', ...lines]),
+  ].join('\n')
+}

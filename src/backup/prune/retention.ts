@@ -1,0 +1,88 @@
+// Decides which backups the retention rules keep, and why.
+import type { RetentionRules } from '../../plan/actions.ts'
+import { type Dated, oldestFirst } from '../../store/order.ts'
+
+export interface RetentionDecision {
+  readonly backup: string
+  readonly isKept: boolean
+  /** The rules that keep it or, if none does, why not. */
+  readonly because: string
+}
+
+/**
+ * Returns the oldest first. Removing a backup that isn't kept changes nothing for the others, so
+ * prunes can be interrupted, repeated and run side by side.
+ * @param counted backups that are known to be good
+ */
+export function applyRetention(
+  counted: readonly Dated[],
+  { keep, zone }: RetentionRules,
+): readonly RetentionDecision[] {
+  const newestFirst = counted.toSorted(oldestFirst).toReversed()
+  const rules = [last(keep.last), ...periods(zone).map(({ name, of }) => each(name, keep[name], of))]
+  return newestFirst
+    .map(({ backup, takenAt }, index) => {
+      const said = rules.map(rule => rule(takenAt))
+      const keeps = [
+        ...said.flatMap(({ keeps: why }) => why ?? []),
+        ...(index === 0 ? ['newest that is signed and verified'] : []),
+      ]
+      const because = keeps.length > 0 ? keeps : said.flatMap(({ not }) => not ?? [])
+      return { backup, isKept: keeps.length > 0, because: because.join('; ') }
+    })
+    .toReversed()
+}
+
+/** Called once for each backup, newest first. Says nothing if its rule is not used. */
+type RetentionRule = (takenAt: Date) => { readonly keeps?: string; readonly not?: string }
+
+function last(wanted: number): RetentionRule {
+  let seen = 0
+  return () => {
+    seen++
+    if (seen <= wanted) return { keeps: `last ${wanted}` }
+    return wanted > 0 ? { not: `not among the last ${wanted}` } : {}
+  }
+}
+
+function each(name: string, wanted: number, of: (takenAt: Date) => string): RetentionRule {
+  const seen = new Set<string>()
+  return takenAt => {
+    const period = of(takenAt)
+    const isNewest = !seen.has(period)
+    seen.add(period)
+    if (isNewest && seen.size <= wanted) return { keeps: `${name} ${period}` }
+    if (wanted === 0) return {}
+    return { not: seen.size > wanted ? `${name}: beyond the last ${wanted}` : `${name}: a newer one of ${period}` }
+  }
+}
+
+function periods(zone: string) {
+  const day = dayIn(zone)
+  return [
+    { name: 'daily', of: day },
+    { name: 'weekly', of: (takenAt: Date) => weekOf(day(takenAt)) },
+    { name: 'monthly', of: (takenAt: Date) => day(takenAt).slice(0, 7) },
+    { name: 'yearly', of: (takenAt: Date) => day(takenAt).slice(0, 4) },
+  ] as const
+}
+
+/** `2026-11-20` */
+function dayIn(zone: string): (takenAt: Date) => string {
+  const format = new Intl.DateTimeFormat('en-US', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
+  return takenAt => {
+    const parts = new Map(format.formatToParts(takenAt).map(({ type, value }) => [type, value]))
+    return `${parts.get('year')?.padStart(4, '0')}-${parts.get('month')}-${parts.get('day')}`
+  }
+}
+
+const dayLong = 24 * 60 * 60 * 1000
+
+/** ISO 8601: weeks begin on Monday, and belong to the year that has their Thursday. */
+function weekOf(day: string): string {
+  const at = new Date(`${day}T00:00:00Z`)
+  const thursday = new Date(at.getTime() + (3 - ((at.getUTCDay() + 6) % 7)) * dayLong)
+  const year = thursday.getUTCFullYear()
+  const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / dayLong / 7)
+  return `${year}-W${String(week).padStart(2, '0')}`
+}

@@ -1,0 +1,57 @@
+// Finds the backups from before upgrades, and until when they are kept. Pure.
+import { mayRestore } from '../../store/assessment.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import { lacksMaster } from '../../store/gaps.ts'
+import { hasKind } from '../../store/manifest.ts'
+import { oldestFirst } from '../../store/order.ts'
+import { versionsIn } from '../../store/restorable.ts'
+import type { WayBack } from './ways-back.ts'
+
+const daysKeptAfterUpgrade = 30
+
+export interface WayBackFromUpgrade extends WayBack {
+  /** The first backup afterwards with all masters on one version. The days count from it, so it must stay as long. */
+  readonly settledBy: string | undefined
+}
+
+/** @param assessed oldest first. A damaged backup still shows that there was an upgrade. */
+export function findWaysBackFromUpgrades(
+  assessed: readonly AssessedBackup[],
+  now: Date,
+): readonly WayBackFromUpgrade[] {
+  const signed = assessed.filter(({ signed: { by }, misdated }) => by === 'trusted' && misdated !== 'too-late')
+  return [...new Set([...signed.filter(isMarked), ...lastOfTheirVersion(signed)])].flatMap(before => {
+    const settled = signed.find(one => oldestFirst(one, before) > 0 && showsOneVersion(one))
+    const until = settled && new Date(settled.takenAt.getTime() + daysKeptAfterUpgrade * 86_400_000)
+    if (until && until <= now) return []
+    const end = until?.toISOString().slice(0, 10) ?? `${daysKeptAfterUpgrade} days after all masters run one version`
+    const candidates = signed.filter(
+      one =>
+        !one.problem &&
+        oldestFirst(one, before) <= 0 &&
+        versionsOf(one) === versionsOf(before) &&
+        mayRestore(one, 'zookeeper'),
+    )
+    const because = `the way back from an upgrade: kept until ${end}`
+    return { because, candidates: candidates.toReversed(), settledBy: settled?.backup }
+  })
+}
+
+const isMarked = ({ manifest }: AssessedBackup): boolean =>
+  manifest.objects.some(object => hasKind(object, 'cluster-file') && object.content.purpose === 'before-upgrade')
+
+const versionsOf = ({ manifest }: AssessedBackup): string => versionsIn(manifest).toSorted().join(' ')
+
+const showsOneVersion = ({ manifest }: AssessedBackup): boolean =>
+  versionsIn(manifest).length === 1 && !lacksMaster(manifest)
+
+/** Releases before 0.5 did not mark the backup of an upgrade, and not every upgrade is made with dcosctl. */
+function lastOfTheirVersion(signed: readonly AssessedBackup[]): readonly AssessedBackup[] {
+  const found: AssessedBackup[] = []
+  let last: AssessedBackup | undefined
+  for (const one of signed.filter(each => versionsOf(each) !== '')) {
+    if (last && versionsOf(one) !== versionsOf(last)) found.push(last)
+    if (showsOneVersion(one)) last = one
+  }
+  return found
+}

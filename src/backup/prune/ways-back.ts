@@ -1,0 +1,79 @@
+// The ways back that no retention rule may take away. Pure.
+
+import { mayRestore, restorableFrom } from '../../store/assessment.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import { type BackupObject, hasKind } from '../../store/manifest.ts'
+import { zxidIn } from '../../store/order.ts'
+import { everyWhat } from '../../store/restorable.ts'
+import { type Figure, figuresIn, findLosses } from '../../store/shrunk.ts'
+import { restoreNames } from '../read/restorable-text.ts'
+
+export interface WayBack {
+  readonly because: string
+  /** Good backups that would do, the best first. The next one takes over if that can't be read back. */
+  readonly candidates: readonly AssessedBackup[]
+}
+
+/** @param good oldest first */
+export function findWaysBack(good: readonly AssessedBackup[], shrinkLimit: number | undefined): readonly WayBack[] {
+  const newestFirst = good.toReversed()
+  return [
+    { because: 'newest that is signed and verified', candidates: newestFirst },
+    ...forEachRestore(newestFirst),
+    ...forEachPart(newestFirst),
+    ...beforeLosses(good, shrinkLimit),
+    withNewestState(newestFirst),
+  ]
+}
+
+const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly WayBack[] =>
+  everyWhat.flatMap(what => {
+    const able = newestFirst.filter(one => mayRestore(one, what))
+    const because = `newest that restores ${restoreNames[what]}`
+    return [
+      { because, candidates: able },
+      {
+        because: `${because} without a doubt`,
+        candidates: able.filter(one => restorableFrom(one, what).but === undefined),
+      },
+    ]
+  })
+
+function forEachPart(newestFirst: readonly AssessedBackup[]): readonly WayBack[] {
+  // If the newest lacks nothing, a master that it does not have has left the cluster.
+  const byMaster = (newestFirst[0]?.gaps.length ?? 0) > 0
+  const partOf = (object: BackupObject): string => {
+    if (byMaster && hasKind(object, 'node-files')) return `files of ${object.content.from}`
+    // The files have all that the API shows.
+    return hasKind(object, 'zookeeper-files') || hasKind(object, 'zookeeper-znodes') ? 'ZooKeeper' : object.content.kind
+  }
+  const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
+  return [...Map.groupBy(parts, ({ part }) => part)].map(([part, those]) => ({
+    because: `newest that has ${part}`,
+    candidates: those.map(({ one }) => one),
+  }))
+}
+
+function beforeLosses(good: readonly AssessedBackup[], shrinkLimit: number | undefined): readonly WayBack[] {
+  const having: Record<Figure, AssessedBackup[]> = { znodes: [], apps: [] }
+  return good.flatMap(after => {
+    const figures = [...figuresIn(after.manifest).keys()]
+    const ways = figures.flatMap(figure => {
+      const last = having[figure].slice(-1).map(({ manifest }) => manifest)
+      const isLoss = findLosses(after.manifest, last, shrinkLimit).some(loss => loss.figure === figure)
+      const because = `the last before ${after.backup}, which is much smaller`
+      return isLoss ? { because, candidates: having[figure].toReversed() } : []
+    })
+    for (const figure of figures) having[figure].push(after)
+    return ways
+  })
+}
+
+/** If every clock was wrong, only ZooKeeper still knows which backup came last. */
+function withNewestState(newestFirst: readonly AssessedBackup[]): WayBack {
+  const zxidOf = ({ manifest }: AssessedBackup) => zxidIn(manifest) ?? -1n
+  return {
+    because: "has ZooKeeper's highest zxid",
+    candidates: newestFirst.toSorted((a, b) => Number(zxidOf(b) - zxidOf(a))),
+  }
+}

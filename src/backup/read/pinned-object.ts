@@ -1,0 +1,74 @@
+// Pins objects of a backup by digest, so that later runs read the same bytes.
+import { resolve } from 'node:path'
+import { refused, wrongUsage } from '../../base/errors.ts'
+import type { BackupSource } from '../../plan/actions.ts'
+import type { Content } from '../../store/content.ts'
+import { type BackupObject, hasKind, type Manifest, manifestDigest, type ObjectOf } from '../../store/manifest.ts'
+
+interface IdentityOption {
+  /** The age identity file that the operator named. */
+  readonly identity: string | undefined
+}
+
+export interface Pinned<K extends Content['kind']> {
+  readonly source: BackupSource
+  readonly object: ObjectOf<K>
+}
+
+/** @throws DcosctlError REFUSED if there is none, USAGE if an identity is missing */
+export function pinnedAll<K extends Content['kind']>(
+  store: string,
+  manifest: Manifest,
+  kind: K,
+  options: IdentityOption,
+): readonly [Pinned<K>, ...Pinned<K>[]] {
+  const { backup, objects } = manifest
+  const found = objects
+    .filter(object => hasKind(object, kind))
+    .map((object): Pinned<K> => ({ source: sourceOf(store, manifest, object, options), object }))
+  const [first, ...others] = found
+  if (first) return [first, ...others]
+  throw refused(`${backup} contains no ${kind}.`, `see what it contains:  dcosctl backup show ${backup}`)
+}
+
+/**
+ * `name` has no ending for compression or encryption, e.g. `marathon/groups.json`.
+ * @throws as `pinnedAll`
+ */
+export function pinnedNamed(store: string, manifest: Manifest, name: string, options: IdentityOption): BackupSource {
+  const { backup, objects, absent } = manifest
+  const object = objects.find(each => each.name === `${name}.zst` || each.name === `${name}.zst.age`)
+  if (object) return sourceOf(store, manifest, object, options)
+  const why = absent.map(({ what, why: because }) => `${what}: ${because}`).join('; ')
+  throw refused(
+    `${backup} contains no ${name}${why ? ` (not included: ${why})` : ''}.`,
+    `see what it contains:  dcosctl backup show ${backup}`,
+    'see the others:  dcosctl backup list',
+  )
+}
+
+const sourceOf = (store: string, manifest: Manifest, object: BackupObject, options: IdentityOption): BackupSource => ({
+  store,
+  backup: manifest.backup,
+  object: object.name,
+  sha256: object.sha256,
+  manifest: manifestDigest(manifest),
+  identity: identityFrom(object.name, options),
+})
+
+/**
+ * An absolute path, for a resume from another folder. @throws DcosctlError USAGE if none is named
+ */
+function identityFrom(object: string, { identity }: IdentityOption): string | null {
+  if (!object.endsWith('.age')) return null
+  if (identity !== undefined) return resolve(identity)
+  throw wrongUsage(`${object} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
+}
+
+/** The first of its kind. @throws as `pinnedAll` */
+export const pinned = <K extends Content['kind']>(
+  store: string,
+  manifest: Manifest,
+  kind: K,
+  options: IdentityOption,
+): Pinned<K> => pinnedAll(store, manifest, kind, options)[0]

@@ -1,0 +1,61 @@
+// Compares the registry in a replicated log with the one that the leading master told.
+import { listSome } from '../../base/text/list-some.ts'
+import { parseRegistry } from '../../clients/mesos/registry.ts'
+import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
+import { differencesOf, sayBehind, settingsIn } from '../../formats/replicated-log/compare-registries.ts'
+import { type RegistrySummary, registryVariable, summarizeRegistry } from '../../formats/replicated-log/registry.ts'
+import type { DamagedObject } from '../../store/verify-backup.ts'
+
+export interface AgentList {
+  readonly registry: RegistrySummary
+  readonly object: string
+  /** Host names by agent id. */
+  readonly agents: ReadonlyMap<string, string>
+}
+
+export function agentsInLog(object: string, verdicts: readonly LogVerdict[]): AgentList[] {
+  return verdicts.flatMap(verdict => {
+    const variable = verdict.sound ? verdict.settled.variables.get(registryVariable) : undefined
+    return variable ? agentsOf(object, summarizeRegistry(variable)) : []
+  })
+}
+
+/** `body` is an answer of `/registrar(1)/registry`. @throws ZodError if it is not */
+export const agentsInRegistry = (object: string, body: unknown): AgentList => agentsOf(object, parseRegistry(body))
+
+const agentsOf = (object: string, registry: RegistrySummary): AgentList => ({
+  object,
+  registry,
+  agents: new Map(registry.agents.map(({ id, hostname }) => [id, hostname])),
+})
+
+/**
+ * What the log lacks besides agents, which come and go. For backups of releases that did not compare the two when they copied
+ * the log.
+ */
+export const settingsBehind = (log: AgentList, leader: AgentList): string[] =>
+  sayBehind(differencesOf(settingsIn(log.registry), settingsIn(leader.registry)))
+
+/**
+ * Agents may come and go between two copies. Copies without a common agent are a finding: one is
+ * stale or from another cluster.
+ */
+export function compareAgents(log: AgentList, registry: AgentList): { remark?: string; finding?: DamagedObject } {
+  const onlyIn = (one: AgentList, other: AgentList) => [...one.agents].filter(([id]) => !other.agents.has(id))
+  const inLog = onlyIn(log, registry)
+  const inRegistry = onlyIn(registry, log)
+  if (inLog.length + inRegistry.length === 0) return {}
+  const nothingInCommon = inLog.length === log.agents.size && inRegistry.length === registry.agents.size
+  if (nothingInCommon && log.agents.size > 0 && registry.agents.size > 0) {
+    const saw = `${log.agents.size} agents, none of them in ${registry.object}`
+    return {
+      finding: { object: log.object, fault: 'contradicts', saw, wanted: `the ${registry.agents.size} agents there` },
+    }
+  }
+  const named = (agents: readonly (readonly [string, string])[]) => listSome(agents.map(([, hostname]) => hostname))
+  const parts = [
+    ...(inLog.length > 0 ? [`${named(inLog)} only in ${log.object}`] : []),
+    ...(inRegistry.length > 0 ? [`${named(inRegistry)} only in ${registry.object}`] : []),
+  ]
+  return { remark: `Agents came or went between the two copies: ${parts.join('; ')}.` }
+}

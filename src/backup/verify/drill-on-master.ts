@@ -1,0 +1,224 @@
+// Starts the scratch ZooKeeper of a trial restore on a master.
+// It runs as an unprivileged user at the lowest priority, and never opens the master's data. Its
+// folder is removed at the end, by a timer if we die.
+
+import { randomBytes } from 'node:crypto'
+import { createReadStream } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { DcosctlError, Failed } from '../../base/errors.ts'
+import { sayBytes } from '../../base/text/bytes.ts'
+import { failureOf } from '../../clients/ssh/errors.ts'
+import type { Host, RunAs } from '../../clients/ssh/host.ts'
+import type { ServiceData } from '../../clients/ssh/other-user.ts'
+import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
+import { outputOf } from '../../clients/ssh/output-of.ts'
+import { quote } from '../../clients/ssh/quote.ts'
+import { armRestartTimer, disarmRestartTimer } from '../../clients/ssh/restart-timer.ts'
+import { nodeBase } from '../../clients/ssh/step-name.ts'
+import { isEnsemble, zookeeperOn } from '../../cluster/context/kind.ts'
+import { pieceBytes, sendPieces } from '../../cluster/context/send-pieces.ts'
+import type { World } from '../../cluster/context/world.ts'
+import { memberHost } from '../../cluster/discovery/ensemble.ts'
+import type { UnpackedFiles } from '../../formats/zookeeper/unpack-files.ts'
+import type { DrillPlace } from './drill.ts'
+import { type FoundServer, findServerScript, parseFound } from './trial-restore/find-server.ts'
+import {
+  configName,
+  configText,
+  heapFor,
+  javaOptions,
+  logName,
+  mainClass,
+  roomFor,
+  type ScratchServer,
+  type StartOrder,
+} from './trial-restore/scratch-server.ts'
+
+const timeoutMs = 60_000
+/** Bytes of disk, and megabytes of memory beside the heap, that the master keeps. */
+const diskLeft = 1024 * 1024 * 1024
+const memoryLeftMb = 512
+
+/** Prints free disk space and memory. */
+const lookScript = `set -eu
+df -Pk /var/tmp | awk 'NR == 2 { print $4 }'
+awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo`
+
+/** /var/tmp is on disk, and systemd-tmpfiles empties it in the end. */
+const folderScript = `set -eu
+umask 077
+folder=$(mktemp -d /var/tmp/dcosctl-drill.XXXXXXXX)
+for part in snapshot transactions; do mkdir -p "$folder/$part/version-2"; done
+echo "$folder"`
+
+/** $1 unit, $2 user, $3 folder, $4 time limit in seconds, then the command. */
+const startScript = `set -eu
+unit=$1 user=$2 folder=$3 seconds=$4
+shift 4
+run='folder=$1; seconds=$2; shift 2
+echo 1000 >/proc/self/oom_score_adj 2>/dev/null
+trap "rm -rf -- \\"$folder\\"/*; exit 143" TERM INT HUP
+idle=$(command -v ionice >/dev/null && echo ionice -c 3)
+timeout "$seconds" nice -n 19 $idle "$@" </dev/null >"$folder/${logName}" 2>&1
+[ $? -ne 124 ] || rm -rf -- "$folder"/*'
+systemd-run --quiet --unit="$unit" --uid="$user" /bin/sh -c "$run" dcosctl-drill "$folder" "$seconds" "$@" >&2`
+
+/** $1 unit, $2 folder, $3 user. */
+const endedScript = `${switchUserFunctions}
+case $(systemctl show -p ActiveState "$1.service") in
+  ActiveState=active|ActiveState=activating|ActiveState=deactivating) exit 0;;
+esac
+echo ended
+asUser "$3"
+$as tail -n 40 "$2/${logName}" 2>/dev/null || true`
+
+/** $1 unit, $2 folder, $3 user. */
+const stopScript = `${switchUserFunctions}
+systemctl stop "$1.service" 2>/dev/null
+systemctl reset-failed "$1.service" 2>/dev/null
+asUser "$3"
+$as rm -rf -- "$2"`
+
+export interface OnMaster extends DrillPlace {
+  /** Stops the server and removes its files. */
+  close(): Promise<void>
+}
+
+/** Sends the files there. @throws DcosctlError REFUSED if memory, disk or ZooKeeper is missing */
+export async function drillOnMaster(
+  world: World,
+  node: string,
+  files: UnpackedFiles,
+  home: string | undefined,
+  progress: (bytes: number) => void,
+): Promise<OnMaster> {
+  const host = await world.hosts.host(node)
+  const own = home === undefined && isEnsemble(world) ? await serverOfMember(world, node) : undefined
+  const found = own ?? (await findServerOn(host, home))
+  await requireRoom(host, files)
+  const user = own?.user ?? (await unprivilegedUser(host, zookeeperOn(world, node)))
+  const id = randomBytes(4).toString('hex')
+  const name = { run: `verify-${id}`, part: 'drill' }
+  const unit = `dcosctl-drill-${id}`
+  const seconds = 1800 + Math.ceil(files.bytes / 100_000)
+  const folder = (await runStep(host, folderScript, [], { user })).trim()
+  if (!/^\/var\/tmp\/dcosctl-drill\.\w+$/.test(folder)) throw new Failed(`${host.name} made no folder for the drill`)
+  const stop = async () => void (await runStep(host, stopScript, [unit, folder, user]))
+  const close = async () => {
+    await stop()
+    await disarmRestartTimer(host, name)
+    await runStep(host, `rm -rf -- "${nodeBase}/$1"`, [name.run])
+  }
+  try {
+    const script = `set -- ${[unit, folder, user].map(quote).join(' ')}\n${stopScript}`
+    await armRestartTimer(host, { ...name, script, seconds: seconds + 60 })
+    const to = { host: async () => host, as: { user } }
+    for (const file of files.names)
+      await sendPieces([{ ...to, path: `${folder}/${file}` }], fileOf(join(files.folder, file), progress))
+  } catch (error) {
+    await close()
+    throw error
+  }
+  return {
+    says: `on ${host.name}`,
+    start: order => startOn(host, { ...found, ...order, folder, unit, user, seconds }),
+    close,
+  }
+}
+
+/** The java and the jars that it runs. Its user has chosen them, so nobody with sudo runs them. */
+async function serverOfMember(
+  world: World,
+  node: string,
+): Promise<(FoundServer & { readonly user: string }) | undefined> {
+  const { process } = await memberHost(world, node)
+  if (!process) return undefined
+  const { command, folder, user } = process
+  const [java = 'java'] = command
+  const jars = command.findLast((_, at) => ['-cp', '-classpath', '--class-path'].includes(command[at - 1] ?? ''))
+  // Without its folders: they have the settings of the logger, which would write into the log of the real server.
+  const classPath = jars
+    ?.split(':')
+    .filter(part => /(\.jar|\*)$/.test(part))
+    .map(part => resolve(folder, part))
+    .join(':')
+  return classPath ? { java, classPath, user: user === 'root' ? 'nobody' : user } : undefined
+}
+
+async function findServerOn(host: Host, home: string | undefined): Promise<FoundServer> {
+  const { stdout, ...ended } = await host.run(findServerScript, {
+    purpose: 'looking for ZooKeeper',
+    as: 'root',
+    args: [home ?? ''],
+    timeoutMs,
+  })
+  if (ended.exit === 0) return parseFound(stdout)
+  throw new DcosctlError('REFUSED', {
+    what: `No scratch ZooKeeper can be started on ${host.name}: ${failureOf(ended)}.`,
+    state: 'Nothing was written there.',
+    next: ['say where it is:  --zookeeper-home DIR'],
+  })
+}
+
+async function requireRoom(host: Host, files: UnpackedFiles): Promise<void> {
+  const [disk = '', memory = ''] = (await runStep(host, lookScript, [])).split('\n')
+  const refuse = (what: string) =>
+    new DcosctlError('REFUSED', {
+      what: `${host.name} has too little room for a drill: ${what}.`,
+      state: 'Nothing was written there.',
+      next: ['drill on this host:  dcosctl backup verify --drill'],
+    })
+  const needs = roomFor(files) + diskLeft
+  if (!(Number(disk) * 1024 >= needs))
+    throw refuse(`${sayBytes(Number(disk) * 1024)} free in /var/tmp, wanted ${sayBytes(needs)}`)
+  const heap = heapFor(files.snapshotBytes)
+  if (!(Number(memory) >= heap + memoryLeftMb))
+    throw refuse(`${memory} MiB of memory available, wanted ${heap + memoryLeftMb} MiB`)
+}
+
+/**
+ * The login user, who can read everything with sudo anyway; for root, the user who runs ZooKeeper.
+ */
+async function unprivilegedUser(host: Host, server: ServiceData): Promise<string> {
+  const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })
+  if (stdout.trim() !== 'root') return stdout.trim()
+  const shown = server.owner ?? (await runStep(host, 'systemctl show -p User "$1"', [server.unit]))
+  const owner = shown.trim().replace(/^User=/, '')
+  return owner === '' || owner === 'root' ? 'nobody' : owner
+}
+
+async function* fileOf(path: string, progress: (bytes: number) => void): AsyncGenerator<Uint8Array> {
+  for await (const piece of createReadStream(path, { highWaterMark: pieceBytes })) {
+    if (!(piece instanceof Uint8Array)) throw new TypeError('a file is made of bytes')
+    yield piece
+    progress(piece.length)
+  }
+}
+
+type Order = FoundServer &
+  Omit<StartOrder, 'folder'> & {
+    readonly folder: string
+    readonly unit: string
+    readonly user: string
+    readonly seconds: number
+  }
+
+async function startOn(host: Host, order: Order): Promise<ScratchServer> {
+  const { java, classPath, folder, unit, user, seconds, port } = order
+  const config = `${folder}/${configName}`
+  await host.put(config, Buffer.from(configText(order)), { as: { user }, mode: 0o600 })
+  const command = [java, ...javaOptions(order), '-cp', classPath, mainClass, config]
+  await runStep(host, startScript, [unit, user, folder, String(seconds), ...command])
+  return {
+    dial: () => host.connect(port, { timeoutMs, loopback: true }),
+    async hasEnded() {
+      const [state, ...log] = (await runStep(host, endedScript, [unit, folder, user])).split('\n')
+      return state === 'ended' ? log.join('\n') : undefined
+    },
+    // `close` removes the folder.
+    stop: async () => void (await runStep(host, 'systemctl stop "$1.service" 2>/dev/null; true', [unit])),
+  }
+}
+
+const runStep = (host: Host, script: string, args: readonly string[], as: RunAs = 'root'): Promise<string> =>
+  outputOf(host, 'a step of the drill', script, { as, args, timeoutMs })

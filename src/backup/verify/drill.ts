@@ -1,0 +1,84 @@
+// Starts a scratch ZooKeeper from a backup and compares every znode.
+
+import { Failed } from '../../base/errors.ts'
+import { hex } from '../../formats/zookeeper/damage.ts'
+import { inspect } from '../../formats/zookeeper/inspect.ts'
+import type { ZookeeperOpened } from './open-zookeeper.ts'
+import { compareServer, type ServerComparison } from './trial-restore/compare-server.ts'
+import {
+  heapFor,
+  type RunningServer,
+  type ScratchServer,
+  ServerEnded,
+  type StartOrder,
+  someFreePort,
+  untilServing,
+} from './trial-restore/scratch-server.ts'
+
+/** This machine, or a master. */
+export interface DrillPlace {
+  /** `on this host`, `on m3`. */
+  readonly says: string
+  start(order: Omit<StartOrder, 'folder'>): Promise<ScratchServer>
+}
+
+export interface Drilled extends ServerComparison {
+  readonly place: string
+  readonly version: string
+  readonly zxid: bigint
+  /** Why the server does not serve the state at all; then nothing was compared. */
+  readonly problem?: string
+}
+
+const portTries = 3
+
+/** `progress` gets the number of compared znodes. @throws Error if no server can be started here */
+export async function drill(
+  opened: ZookeeperOpened,
+  place: DrillPlace,
+  progress: (done: number) => void,
+): Promise<Drilled> {
+  const nothing = {
+    place: place.says,
+    version: 'unknown',
+    zxid: 0n,
+    znodes: 0,
+    differences: [],
+    differing: 0,
+    excluded: [],
+  }
+  let up: RunningServer
+  try {
+    up = await servingOn(place, opened)
+  } catch (error) {
+    if (!(error instanceof ServerEnded)) throw error
+    return { ...nothing, problem: error.message }
+  }
+  const { server, version, zxid } = up
+  try {
+    if (zxid !== opened.zxid)
+      return { ...nothing, version, zxid, problem: `it serves the state at ${hex(zxid)}, not at ${hex(opened.zxid)}` }
+    // Rules of the version that runs here: the pzxid of parents behind a fuzzy snapshot depends on
+    // it.
+    const rules = version.startsWith('3.4.') ? '3.4' : '3.6'
+    const { files, fuzzEnd } = opened
+    const inspection = await inspect(files, { rules, fuzzEnd, upTo: opened.zxid })
+    if (inspection.claim !== 'exact') throw new Failed(`the files of the backup changed while they were looked at`)
+    const compared = await compareServer(await server.dial(), { state: inspection.state, zxid, progress })
+    return { ...compared, place: place.says, version, zxid }
+  } finally {
+    await server.stop()
+  }
+}
+
+async function servingOn(place: DrillPlace, { files }: ZookeeperOpened): Promise<RunningServer> {
+  for (let tries = portTries; ; tries--) {
+    const server = await place.start({ port: someFreePort(), heapMb: heapFor(files.snapshotBytes) })
+    try {
+      return await untilServing(server, files.bytes)
+    } catch (error) {
+      await server.stop()
+      if (!(error instanceof ServerEnded && error.portWasTaken && tries > 1)) throw error
+    }
+  }
+}

@@ -1,0 +1,150 @@
+// Compares every znode of a scratch ZooKeeper with the backup that it was started from.
+
+import type { Duplex } from 'node:stream'
+import { Failed } from '../../../base/errors.ts'
+import { ActiveRequests } from '../../../clients/zookeeper/batch/active-requests.ts'
+import { type BatchClient, openBatchClient } from '../../../clients/zookeeper/batch/client.ts'
+import { op, readAcl } from '../../../clients/zookeeper/batch/protocol.ts'
+import { code, errorOf } from '../../../clients/zookeeper/session/errors.ts'
+import { servedZnode } from '../../../clients/zookeeper/walk/znode-line.ts'
+import { hex } from '../../../formats/zookeeper/damage.ts'
+import { sameData, statFields } from '../../../formats/zookeeper/diff-states.ts'
+import { type ByteString, renderText } from '../../../formats/zookeeper/jute.ts'
+import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
+import { renderPath } from '../../../formats/zookeeper/print-tree.ts'
+import type { ReplayRules } from '../../../formats/zookeeper/replay.ts'
+import { shownOwner, type Znode } from '../../../formats/zookeeper/tree.ts'
+import { superUser } from './scratch-server.ts'
+
+interface Difference {
+  readonly path: string
+  readonly saw: string
+  readonly wanted: string
+}
+
+export interface ServerComparison {
+  readonly znodes: number
+  /** Only the first ones; `differing` counts all. */
+  readonly differences: readonly Difference[]
+  readonly differing: number
+  /** Names of znodes and fields that a server changes by itself. */
+  readonly excluded: readonly string[]
+}
+
+interface Asked {
+  /** By the rules of the server that runs, not of the version that wrote the files. */
+  readonly state: DataTree
+  /** The state's last transaction. */
+  readonly zxid: bigint
+  readonly progress?: (done: number) => void
+}
+
+const firstOnes = 20
+/** Enough requests at a time to keep the server busy, and a limit on the data that we hold. */
+const underWay = { requests: 256, bytes: 4 * 1024 * 1024 }
+/** The server grants 60 s, and has a third of our limit for the handshake. */
+const sessionMs = 90_000
+
+/**
+ * Comparing the numbers of children also finds znodes that the backup doesn't have.
+ * @throws Error if the server changed its state by itself, or the connection breaks
+ */
+export async function compareServer(line: Duplex, { state, zxid, progress }: Asked): Promise<ServerComparison> {
+  const server = { name: 'the scratch ZooKeeper', connect: async () => line }
+  const pipe = await openBatchClient({ dial: [server], timeoutMs: sessionMs, auth: superUser })
+  const differences: Difference[] = []
+  const excluded = new Set<string>()
+  let differing = 0
+  let znodes = 0
+  const compareOne = (key: string, znode: Znode, served: Znode | undefined): void => {
+    znodes++
+    progress?.(znodes)
+    for (const { field, saw, wanted } of fieldsOf(znode, served, state.rules)) {
+      const exclusion = exclusionFor(key, field)
+      if (exclusion !== undefined) {
+        excluded.add(exclusion)
+        continue
+      }
+      differing++
+      if (differences.length < firstOnes) differences.push({ path: renderPath(key), saw: `${field} ${saw}`, wanted })
+      return
+    }
+  }
+  try {
+    const asked = new ActiveRequests(underWay)
+    for await (const [key, znode] of state.znodes()) {
+      const held = { ...znode, data: znode.data && Buffer.from(znode.data) }
+      const bytes = held.data?.length ?? 0
+      await asked.room(bytes)
+      asked.add(
+        bytes,
+        readZnode(pipe, key || '/').then(served => compareOne(key, held, served)),
+      )
+    }
+    await asked.drained()
+    // Our session is the only transaction after the state. Any other, such as an expired session,
+    // would show up as a difference.
+    if (pipe.zxid !== zxid + 1n)
+      throw new Failed(`the scratch ZooKeeper went on by itself to ${hex(pipe.zxid)}, from ${hex(zxid)}`)
+  } finally {
+    await pipe.close()
+  }
+  return { znodes, differences, differing, excluded: [...excluded].sort() }
+}
+
+/** Undefined if there is no such znode. */
+function readZnode(pipe: BatchClient, path: ByteString): Promise<Znode | undefined> {
+  const { promise, resolve, reject } = Promise.withResolvers<Znode | undefined>()
+  let data: Buffer | null = null
+  pipe.askPath(op.getData, path, (error, body) => {
+    if (error === 0) data = body.buffer()
+  })
+  pipe.askPath(op.getAcl, path, (error, body) => {
+    if (error === code.noNode) resolve(undefined)
+    else if (error !== 0) reject(errorOf(error, `read ${path}`, pipe.why ?? ''))
+    else resolve(servedZnode({ data, acl: readAcl(body), stat: body.bytes.subarray(body.at, body.end) }))
+  })
+  return promise
+}
+
+interface Field {
+  readonly field: string
+  readonly saw: string
+  readonly wanted: string
+}
+
+/** A znode that is missing counts as one field. */
+function* fieldsOf(znode: Znode, served: Znode | undefined, rules: ReplayRules): Generator<Field> {
+  if (!served) {
+    yield { field: 'znode', saw: 'nothing there', wanted: 'a znode' }
+    return
+  }
+  const sizeOf = (bytes: Buffer | null) => (bytes === null ? 'null' : `${bytes.length} B`)
+  if (!sameData(served.data, znode.data))
+    yield { field: 'data', saw: sizeOf(served.data), wanted: `${sizeOf(znode.data)} of other bytes` }
+  const [acl, wantedAcl] = [sayAcl(served.acl), sayAcl(znode.acl)]
+  if (acl !== wantedAcl) yield { field: 'ACL', saw: acl, wanted: wantedAcl }
+  const wanted = { ...znode, ephemeralOwner: shownOwner(znode.ephemeralOwner, rules) }
+  for (const field of statFields)
+    if (served[field] !== wanted[field]) yield { field, saw: say(served[field]), wanted: say(wanted[field]) }
+}
+
+const say = (value: bigint | number): string => (typeof value === 'bigint' ? hex(value) : String(value))
+
+/** As text, because Java serves each half of a character beyond the BMP as U+FFFD. */
+const sayAcl = (acl: Znode['acl'] = []): string =>
+  acl.map(({ perms, scheme, id }) => `${renderText(scheme)}:${renderText(id)}:${perms}`).join(', ') || 'none'
+
+const configPath = '/zookeeper/config'
+
+/**
+ * A server writes these without a transaction: /zookeeper/config at its start (since 3.5), and the
+ * counts of quotas (DataTree.addConfigNode, DataTree.setupQuota).
+ */
+function exclusionFor(key: string, field: string): string | undefined {
+  if (key === configPath) return configPath
+  if (key === '/zookeeper' && field === 'children') return `${configPath} as a child of /zookeeper`
+  if (field === 'data' && key.startsWith('/zookeeper/quota/') && key.endsWith('/zookeeper_stats'))
+    return 'counts of quotas (zookeeper_stats)'
+  return undefined
+}

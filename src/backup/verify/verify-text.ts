@@ -1,0 +1,111 @@
+// Describes the result of a verification.
+
+import { DcosctlError } from '../../base/errors.ts'
+import { sayBytes } from '../../base/text/bytes.ts'
+import { capitalized, oneLine } from '../../base/text/one-line.ts'
+import { table } from '../../cli/table.ts'
+import { hex } from '../../formats/zookeeper/damage.ts'
+import type { Assessment } from '../../store/assessment.ts'
+import { saySigned } from '../../store/signed.ts'
+import type { VerifiedOne } from './verify-one.ts'
+
+export function verificationText(one: VerifiedOne): string {
+  const { findings, objects, bytes, backup, reached, short, signed } = one
+  if (findings.length > 0) return findingsTable(one)
+  const level = short === undefined ? reached : `${reached} (${short})`
+  const is = signed?.by === 'trusted' ? 'is intact' : 'matches its manifest'
+  return [
+    `Backup ${backup} ${is}: ${objects} objects, ${sayBytes(bytes)}, ${level}.`,
+    ...detailsOf(one),
+    ...(signed ? [`${capitalized(saySigned(signed))}.`] : []),
+  ].join('\n')
+}
+
+function detailsOf({ zookeeper, drilled, remarks, manifest }: VerifiedOne): readonly string[] {
+  return [
+    ...(zookeeper
+      ? [
+          `ZooKeeper: ${zookeeper.znodes} znodes at ${hex(zookeeper.zxid)}, ${zookeeper.transactions} transactions replayed.`,
+        ]
+      : []),
+    ...(drilled
+      ? [
+          `A scratch ZooKeeper ${drilled.version} ${drilled.place} started from it: ${drilled.znodes} znodes compared, ${drilled.differing === 0 ? 'no difference' : `${drilled.differing} differ`}.`,
+          ...(drilled.excluded.length > 0
+            ? [`Not compared, because the server changes it: ${drilled.excluded.join(', ')}.`]
+            : []),
+          ...(manifest?.objects.some(({ content }) => content.kind === 'replicated-logs')
+            ? ['The replicated logs were decoded, but no Mesos was started from them.']
+            : []),
+        ]
+      : []),
+    ...remarks,
+  ]
+}
+
+function findingsTable({ findings, drilled }: VerifiedOne): string {
+  const rows = findings.map(({ object, fault, saw, wanted }) => [object, fault, oneLine(`${saw}; expected ${wanted}`)])
+  const more = (drilled?.differing ?? 0) - findings.length
+  const shown = table(['object', 'fault', 'seen'], rows, [30, 14], false)
+  return more > 0 ? `${shown}\nand ${more} znodes more` : shown
+}
+
+/** Undefined if everything is intact and trusted. */
+export const verificationError = (where: string, all: readonly VerifiedOne[]): DcosctlError | undefined =>
+  damageError(where, all) ?? trustError(where, all)
+
+export function damageError(where: string, all: readonly VerifiedOne[]): DcosctlError | undefined {
+  const bad = all.filter(({ findings }) => findings.length > 0)
+  if (bad.length === 0) return undefined
+  const said = bad.map(({ backup, findings }) => {
+    const named = [...new Set(findings.map(({ object }) => object))]
+    const drilled = findings.every(({ fault }) => fault === 'differs')
+    return `Backup ${backup} is ${drilled ? 'not restored correctly' : 'damaged'}: ${named.join(', ')}.`
+  })
+  return new DcosctlError('CHECK_FAILED', {
+    what: said,
+    state: `The backup in ${where} was not changed.`,
+    next: ['take a new backup:  dcosctl backup', 'see the others:  dcosctl backup list'],
+  })
+}
+
+/** Anyone who can write to the store can write a backup with matching digests. */
+function trustError(where: string, all: readonly VerifiedOne[]): DcosctlError | undefined {
+  const strange = all.flatMap(({ backup, signed }) => (!signed || signed.by === 'trusted' ? [] : [{ backup, signed }]))
+  const [first] = strange
+  if (!first) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: strange.map(({ backup, signed }) => `${backup} can't be trusted: ${saySigned(signed)}.`),
+    state: `Its files match its manifest, but anybody who can write to ${where} can change both.`,
+    next: [
+      strange.filter(({ signed }) => signed.by === 'nobody').length > 1
+        ? "version 0.1 signed nothing; see what differs in its backups, and sign them:  dcosctl backup sign --all --reason '…'"
+        : `if you know that it is yours, sign it:  dcosctl backup sign ${first.backup} --reason '…'`,
+      'if another host of yours took it, add its key to `signers` in the cluster file',
+    ],
+  })
+}
+
+export interface VerifiedAndAssessed extends VerifiedOne {
+  /** Undefined if the manifest can't be read. */
+  readonly assessment: Assessment | undefined
+}
+
+export function verificationJson(verified: VerifiedAndAssessed) {
+  const { manifest: _, verification: __, assessment, zookeeper, drilled, ...one } = verified
+  return {
+    ...one,
+    restores: assessment?.restores ?? [],
+    well: one.findings.length === 0 && one.signed?.by === 'trusted',
+    ...(zookeeper
+      ? {
+          zookeeper: {
+            zxid: hex(zookeeper.zxid),
+            znodes: zookeeper.znodes,
+            transactions: zookeeper.transactions,
+          },
+        }
+      : {}),
+    ...(drilled ? { drilled: { ...drilled, zxid: hex(drilled.zxid) } } : {}),
+  }
+}

@@ -1,9 +1,0 @@
-// Finds the masters' DC/OS versions, for commands that need only the store.
-import type { ClusterFile } from '../config/schema.ts'
-import { withWorldOf } from '../lock/with-world.ts'
-import { versionsNow } from '../survey/dcos-versions.ts'
-
-/** Empty if no master answers within a few seconds. */
-export const versionsOfMasters = (file: ClusterFile): Promise<readonly string[]> =>
-  // Short, because closing waits for log-ins that have started.
-  withWorldOf({ ...file, ssh: { ...file.ssh, connectWithin: '4s' } }, world => versionsNow(world))

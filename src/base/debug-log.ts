@@ -1,0 +1,96 @@
+// The debug log: a line for each login, script and request. Nothing here may get a payload, a secret or a URL.
+import { canRedraw, escapeControls, toStderr } from './text/terminal.ts'
+
+export interface LoggedOperation {
+  readonly kind: 'login' | 'script' | 'http' | 'zk' | 'store' | 'run'
+  /** Or the store, or whom else it asks. */
+  readonly node: string
+  readonly purpose: string
+}
+
+type Sink = (line: string) => void
+
+/** In characters. Names and keys come from outside. */
+const maxLineLength = 400
+/** Lines that wait in memory: for a run that has not begun, or for a terminal that is in use. */
+const maxWaitingLines = 2000
+
+let isShown = false
+let file: Sink | undefined
+const beforeRun: string[] = []
+const screens: Sink[] = []
+
+/** @param startedAt of `performance.now()` */
+export function logOperation({ kind, node, purpose }: LoggedOperation, startedAt: number, result: string): void {
+  const ms = performance.now() - startedAt
+  const duration = ms < 10_000 ? `${Math.round(ms)}ms` : `${Math.round(ms / 1000)}s`
+  const text = `${node.padEnd(4)} ${kind.padEnd(6)} ${duration.padStart(6)} ${purpose}: ${result}`
+  const line = `${new Date().toISOString()} ${escapeControls(text.slice(0, maxLineLength)).replaceAll(/[\n\t]/g, ' ')}\n`
+  if (file) file(line)
+  else keepNewest(beforeRun, line)
+  if (isShown) show(line.slice('2026-01-01T'.length))
+}
+
+/** Logs the work when it has ended. */
+export async function logged<T>(
+  operation: LoggedOperation,
+  work: () => Promise<T>,
+  formatResult: (value: T) => string = () => 'ok',
+): Promise<T> {
+  const startedAt = performance.now()
+  const value = await work().catch((error: unknown) => {
+    logOperation(operation, startedAt, formatForLog(error))
+    throw error
+  })
+  logOperation(operation, startedAt, formatResult(value))
+  return value
+}
+
+/** Messages may quote output, so only an error's `logText` is used, or else its name and code. */
+export function formatForLog(error: unknown): string {
+  if (!(error instanceof Error)) return 'failed'
+  if ('logText' in error && typeof error.logText === 'string') return `failed: ${error.logText}`
+  return `failed: ${'code' in error && /^E[A-Z_]{1,40}$/.test(String(error.code)) ? error.code : error.name}`
+}
+
+/** From now on, the lines also go to stderr. */
+export function showDebugLog(): void {
+  if (!isShown) process.stderr.on('error', () => {}) // A closed pipe must not end a run.
+  isShown = true
+}
+
+/** Sends the lines so far and all later ones to `write`. Returns what ends that. */
+export function recordDebugLog(write: Sink): () => void {
+  for (const line of beforeRun.splice(0)) write(line)
+  file = write
+  return () => {
+    if (file === write) file = undefined
+  }
+}
+
+const show: Sink = line => (screens.at(-1) ?? toStderr)(line)
+
+/** For what draws on the terminal: it gets the lines, and prints them where they don't disturb. Returns what ends that. */
+export function divertDebugLines(print: Sink): () => void {
+  if (canRedraw(process.stderr)) screens.push(print)
+  return () => {
+    if (screens.includes(print)) screens.splice(screens.indexOf(print), 1)
+  }
+}
+
+/** Keeps the lines off the terminal until they are taken, or `release` prints them. */
+export function holdDebugLines(): { take(): string; release(): void } {
+  const held: string[] = []
+  const end = divertDebugLines(line => keepNewest(held, line))
+  return {
+    take: () => held.splice(0).join(''),
+    release() {
+      end()
+      for (const line of held.splice(0)) show(line)
+    },
+  }
+}
+
+function keepNewest(lines: string[], line: string): void {
+  if (lines.push(line) > maxWaitingLines) lines.splice(0, maxWaitingLines / 2)
+}

@@ -1,0 +1,40 @@
+// A private temporary folder that is removed even if dcosctl is killed.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtemp, statfs } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { DcosctlError } from '../errors.ts'
+import { sayBytes } from '../text/bytes.ts'
+
+/**
+ * Removes the folder when its stdin ends, which also happens if our process is killed. A server
+ * that is killed at the same moment may still write for a while.
+ */
+const janitor = `trap '' INT TERM HUP
+cat >/dev/null
+for try in 1 2 3 4 5; do rm -rf -- "$1" && exit 0; sleep 1; done`
+
+/** @param needs bytes to be written. Refuses if there is not enough space. */
+export async function withScratchFolder<T>(needs: number, work: (folder: string) => Promise<T>): Promise<T> {
+  const { bavail, bsize } = await statfs(tmpdir())
+  if (bavail * bsize < needs) {
+    throw new DcosctlError('REFUSED', {
+      what: `${tmpdir()} has ${sayBytes(bavail * bsize)} free, and ZooKeeper's files need ${sayBytes(needs)} for a moment.`,
+      state: 'Nothing was written.',
+      next: ['use a larger disk: put this before the command:  TMPDIR=/var/tmp'],
+    })
+  }
+  const folder = await mkdtemp(join(tmpdir(), 'dcosctl-scratch-'))
+  const watching = spawn('/bin/sh', ['-c', janitor, 'dcosctl-janitor', folder], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  })
+  const gone = once(watching, 'exit')
+  try {
+    return await work(folder)
+  } finally {
+    watching.stdin.end()
+    await gone
+  }
+}

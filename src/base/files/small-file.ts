@@ -1,0 +1,35 @@
+// Reads a small file, and refuses one that is suspiciously large.
+
+import { type FileHandle, open } from 'node:fs/promises'
+import { Failed } from '../errors.ts'
+import { sayBytes } from '../text/bytes.ts'
+
+type Decode = (bytes: Buffer) => string
+
+/** Counts what it reads: pipes have no size, and logs may grow. @throws Error with the limit */
+export async function readSmall(file: FileHandle, maxBytes: number, decode: Decode = String): Promise<string> {
+  const chunks: Buffer[] = []
+  let size = 0
+  for await (const chunk of file.createReadStream({ autoClose: false, highWaterMark: 65_536 })) {
+    chunks.push(chunk)
+    size += chunk.length
+    if (size > maxBytes) throw new Failed(`it is larger than ${sayBytes(maxBytes)}`)
+  }
+  return decode(Buffer.concat(chunks))
+}
+
+/** @throws like `open` and `readSmall` */
+export async function readSmallFile(path: string, maxBytes: number, decode?: Decode): Promise<string> {
+  const file = await open(path, 'r')
+  try {
+    return await readSmall(file, maxBytes, decode)
+  } finally {
+    await file.close()
+  }
+}
+
+/** Without a byte-order mark. Notepad writes one, and `>` in PowerShell writes UTF-16 (FiloSottile/age#290). */
+export const readTypedFile = (path: string, maxBytes: number): Promise<string> =>
+  readSmallFile(path, maxBytes, bytes =>
+    new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes),
+  )

@@ -1,0 +1,32 @@
+// Shows progress in one line, if there is a terminal.
+import { divertDebugLines } from '../debug-log.ts'
+import { oneLine } from './one-line.ts'
+import { canRedraw } from './terminal.ts'
+import { hideWaiting, isTerminalInUse } from './waiting.ts'
+
+export interface ProgressLine {
+  show(text: string): void
+  close(): void
+}
+
+export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
+  // In a step of a run, the line would be drawn into the run's screen.
+  if (!canRedraw(stream) || isTerminalInUse()) return { show: () => undefined, close: () => undefined }
+  const clear = '\r\u001b[K'
+  let showWaiting: (() => void) | undefined
+  let endDiversion: (() => void) | undefined
+  let shown = ''
+  return {
+    show(text) {
+      showWaiting ??= hideWaiting()
+      endDiversion ??= divertDebugLines(line => stream.write(clear + line + shown))
+      shown = oneLine(text).slice(0, (stream.columns || 80) - 1)
+      stream.write(clear + shown)
+    },
+    close() {
+      stream.write(clear)
+      endDiversion?.()
+      showWaiting?.()
+    },
+  }
+}

@@ -1,0 +1,22 @@
+// Says how many nodes of a run are done, have failed, and have not started.
+import type { RunState } from '../../engine/state.ts'
+import { rollingsOf } from '../../plan/estimate.ts'
+
+/** A sentence for the masters and one for the agents: `Masters: 1 of 3 done; m3 failed; m2 not started.` */
+export const sayHowFar = ({ plan, rollings }: RunState): readonly string[] =>
+  rollingsOf(plan).flatMap(({ id, title }) => {
+    const lanes = [...(rollings.get(id)?.lanes ?? [])]
+    const those = (is: string) => lanes.flatMap(([node, lane]) => (lane.is === is ? [node] : []))
+    const others = Object.entries({
+      stopped: 'failed',
+      'under-way': 'in progress',
+      waiting: 'not started',
+      dropped: 'gone',
+    }).flatMap(([is, word]) => {
+      const nodes = those(is)
+      return nodes.length === 0 ? [] : [`; ${nodes.length > 2 ? nodes.length : nodes.join(' and ')} ${word}`]
+    })
+    return lanes.length === 0
+      ? []
+      : [`${title}: ${those('finished').length} of ${lanes.length} done${others.join('')}.`]
+  })

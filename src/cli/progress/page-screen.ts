@@ -1,0 +1,52 @@
+// Shows a page on the whole terminal, and writes only the lines that have changed: nothing flickers.
+import { holdDebugLines } from '../../base/debug-log.ts'
+import { escapeControls } from '../../base/text/terminal.ts'
+import { hideWaiting } from '../../base/text/waiting.ts'
+import { writeTo } from './write-to.ts'
+
+export interface PageScreen {
+  draw(lines: readonly string[]): void
+  /** Gives the terminal back as it was. */
+  close(): void
+}
+
+/** A screen of its own, no cursor, and lines of wide characters end at the edge. */
+const enter = '\u001b[?1049h\u001b[?25l\u001b[?7l'
+const leave = '\u001b[?7h\u001b[?25h\u001b[?1049l'
+const empty = '\u001b[H\u001b[2J'
+
+export function pageScreen(stream: NodeJS.WriteStream): PageScreen {
+  const write = writeTo(stream)
+  const giveBack = () => write(leave)
+  let shown: readonly string[] = []
+  let size = ''
+  const showWaiting = hideWaiting()
+  const debugLines = holdDebugLines()
+  write(enter)
+  process.once('exit', giveBack)
+
+  return {
+    draw(lines) {
+      const isResized = size !== `${stream.columns} ${stream.rows}`
+      size = `${stream.columns} ${stream.rows}`
+      if (isResized) shown = []
+      const next = lines
+        .slice(0, stream.rows)
+        .map(line => cut(escapeControls(line).replaceAll(/[\n\t]/g, ' '), stream.columns))
+      const changed = Array.from({ length: Math.max(next.length, shown.length) }, (_, row) =>
+        next[row] === shown[row] ? '' : `\u001b[${row + 1}H\u001b[K${next[row] ?? ''}`,
+      )
+      shown = next
+      write((isResized ? empty : '') + changed.join(''))
+    },
+    close() {
+      process.off('exit', giveBack)
+      giveBack()
+      debugLines.release()
+      showWaiting()
+    },
+  }
+}
+
+const cut = (line: string, columns: number): string =>
+  line.length > columns ? `${line.slice(0, Math.max(0, columns - 1))}…` : line

@@ -1,0 +1,143 @@
+// What a run did when on each node, where it paused, and what people decided, from its journal. Pure.
+import type { RunEvent, Stop } from '../../engine/events.ts'
+import type { PartId } from '../../plan/types.ts'
+import { titlesOf } from './titles.ts'
+
+export type Journaled = RunEvent & { readonly at: string }
+type Started = Extract<Journaled, { event: 'run-started' }>
+
+/** Times are milliseconds since 1970. */
+interface Period {
+  readonly from: number
+  readonly to: number
+}
+
+interface Span extends Period {
+  readonly is: 'working' | 'waiting' | 'failed'
+  readonly title: string
+}
+
+export interface Pause extends Period {
+  /** Undefined where the process ended without a word. */
+  readonly stop: Stop | undefined
+  /** Who continued or gave up; undefined while the run is paused. */
+  readonly endedBy: string | undefined
+}
+
+interface SlowCheck {
+  readonly where: string
+  readonly title: string
+  readonly saw: string
+  /** Seconds that it was waited for. */
+  readonly took: number
+  readonly ending: 'passed' | 'overridden' | 'not passed'
+}
+
+export interface RunHistory {
+  /** Of each node, and of each stage for what belongs to no node; in the order in which they began. */
+  readonly tracks: ReadonlyMap<string, readonly Span[]>
+  readonly pauses: readonly Pause[]
+  /** Those that did not pass at once. */
+  readonly checks: readonly SlowCheck[]
+  readonly passedAtOnce: number
+}
+
+export function historyOf(first: Started, events: readonly Journaled[]): RunHistory {
+  const titles = titlesOf(first.plan)
+  const stages = new Map(first.plan.stages.map(({ id, title }) => [id, title]))
+  const tracks = new Map<string, Span[]>()
+  const pauses: Pause[] = []
+  const checks: SlowCheck[] = []
+  const steps = new Map<PartId, number>()
+  const gates = new Map<PartId, { readonly since: number; readonly saw: string }>()
+  let passedAtOnce = 0
+  let stopped: { readonly stop: Stop; readonly at: number } | undefined
+  let before = Date.parse(first.at)
+
+  const named = (part: PartId) => {
+    const { title, stage, lane } = titles.get(part) ?? { title: part, stage: '' }
+    return { title, where: lane?.node ?? stages.get(stage) ?? stage }
+  }
+  const add = (part: PartId, is: Span['is'], from: number, to: number) => {
+    const { title, where } = named(part)
+    tracks.set(where, [...(tracks.get(where) ?? []), { is, title, from, to }])
+  }
+  const endStep = (part: PartId, is: Span['is'], at: number) => {
+    const since = steps.get(part)
+    if (since !== undefined) add(part, is, since, at)
+    steps.delete(part)
+  }
+  const endGate = (part: PartId, ending: SlowCheck['ending'], at: number, saw?: string) => {
+    const asked = gates.get(part)
+    if (asked) add(part, ending === 'passed' ? 'waiting' : 'failed', asked.since, at)
+    const took = (at - (asked?.since ?? at)) / 1000
+    checks.push({ ...named(part), saw: saw ?? asked?.saw ?? '', took, ending })
+    gates.delete(part)
+  }
+  const endGates = (at: number) => {
+    for (const part of [...gates.keys()]) endGate(part, 'not passed', at)
+  }
+  const endPause = (at: number, endedBy: string | undefined) => {
+    pauses.push({ from: stopped?.at ?? before, to: at, stop: stopped?.stop, endedBy })
+    stopped = undefined
+  }
+
+  for (const event of events) {
+    const at = Date.parse(event.at)
+    switch (event.event) {
+      case 'step-started':
+        steps.set(event.part, at)
+        break
+      case 'step-finished':
+      case 'resolved':
+        endStep(event.part, 'working', at)
+        break
+      case 'step-failed':
+        endStep(event.part, 'failed', at)
+        break
+      case 'gate-unwell':
+        gates.set(event.part, { since: gates.get(event.part)?.since ?? at, saw: event.verdict.saw })
+        break
+      case 'gate-passed':
+        if (!event.verdict.well) endGate(event.part, 'overridden', at, event.verdict.saw)
+        else if (gates.has(event.part)) endGate(event.part, 'passed', at, event.verdict.saw)
+        else passedAtOnce++
+        break
+      case 'lane-finished': {
+        // Checks that are healthy at once take their steady time, too.
+        const spans = tracks.get(event.node)
+        const from = spans?.at(-1)?.to ?? at
+        if (from < at) spans?.push({ is: 'waiting', title: 'Checks', from, to: at })
+        break
+      }
+      case 'lane-stopped':
+        if (gates.has(event.stop.part)) endGate(event.stop.part, 'not passed', at)
+        break
+      case 'run-paused':
+      case 'run-failed':
+        endGates(at)
+        stopped = { stop: event.stop, at }
+        break
+      case 'run-resumed':
+        endGates(before)
+        endPause(at, `${event.by.user} on ${event.by.host}`)
+        break
+      case 'run-abandoned':
+        if (stopped) endPause(at, event.by)
+        break
+    }
+    before = at
+  }
+  for (const part of [...steps.keys()]) endStep(part, 'working', before)
+  endGates(before)
+  if (stopped) endPause(before, undefined)
+  return { tracks, pauses, checks, passedAtOnce }
+}
+
+/** Where a time stands on a line from 0 to 1 that leaves pauses out. */
+export function scaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
+  const worked = (at: number): number =>
+    at - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(at, pause.to) - pause.from), 0)
+  const whole = Math.max(1, worked(to))
+  return { seconds: whole / 1000, place: (at: number): number => Math.min(1, Math.max(0, worked(at) / whole)) }
+}

@@ -1,0 +1,159 @@
+// The report of a run as a page for a browser, from its journal alone. Pure.
+
+import { oneLine } from '../../base/text/one-line.ts'
+import type { RunState } from '../../engine/state.ts'
+import { sayRoughly } from './durations.ts'
+import { sayHowFar } from './how-far.ts'
+import { type Html, html, htmlFacts, htmlPage, htmlTable } from './html.ts'
+import { historyOf, type Journaled, type Pause, type RunHistory, scaleWithoutPauses } from './run-history.ts'
+import { sentence } from './sentence.ts'
+import { titlesOf } from './titles.ts'
+
+/** Events in the log at the end of the page; a browser has to hold them. */
+const longestLog = 5000
+
+/** `status`: how the run stands, in a word. @throws if the events are those of no run */
+export function runPage(events: readonly Journaled[], state: RunState, status: string): string {
+  const [first] = events
+  if (first?.event !== 'run-started') throw new Error('a journal begins with run-started')
+  const { plan, drivers } = state
+  const from = Date.parse(first.at)
+  const to = Date.parse(events.at(-1)?.at ?? first.at)
+  const history = historyOf(first, events)
+  const { seconds } = scaleWithoutPauses({ from, to }, history.pauses)
+  const people = [...new Set(drivers.map(({ user, host }) => `${user} on ${host}`))]
+  return htmlPage(
+    `${plan.title} (${status})`,
+    html`<h1>${plan.title}</h1>
+<p class="${status === 'finished' ? 'good' : 'bad'}"><b>${status}</b></p>
+${sayHowFar(state).map(line => html`<p>${line}</p>`)}
+${stopBox(state)}
+${htmlFacts([
+  ['Cluster', [`${plan.cluster.name} (${plan.cluster.id})`]],
+  ['Run', [state.run]],
+  ['Run by', [people.join(', ')]],
+  ['Started', [sayWhen(from)]],
+  ['Last event', [sayWhen(to)]],
+  ['Took', [`${sayRoughly(seconds)}${history.pauses.length > 0 ? ', without pauses' : ''}`]],
+])}
+<h2>Timeline</h2>
+${timeline(history, { from, to }, notStarted(state))}
+<h2>Pauses</h2>
+${pauseTable(history.pauses)}
+<h2>Decisions</h2>
+${decisionTable(events, state)}
+<h2>Checks</h2>
+${checkTable(history)}
+<h2>Log</h2>
+${log(events, state)}`,
+  )
+}
+
+const sayWhen = (at: number): string => `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} UTC`
+const orNone = (rows: readonly unknown[], table: Html): Html => (rows.length > 0 ? table : html`<p>None.</p>`)
+
+function stopBox({ status }: RunState): Html {
+  if (status.is === 'abandoned') return html`<div class="box bad">${status.by} gave up the run: ${status.reason}</div>`
+  if (status.is !== 'paused' && status.is !== 'failed') return html``
+  const { reason, remedy } = status.stop
+  return html`<div class="box bad"><p>${reason}</p>${remedy ? html`<p>${remedy}</p>` : ''}</div>`
+}
+
+const notStarted = ({ rollings }: RunState): readonly string[] =>
+  [...rollings.values()].flatMap(({ lanes }) =>
+    [...lanes].flatMap(([node, { is }]) => (is === 'waiting' ? [node] : [])),
+  )
+
+function timeline(
+  { tracks, pauses }: RunHistory,
+  period: { readonly from: number; readonly to: number },
+  waiting: readonly string[],
+): Html {
+  const { place, seconds } = scaleWithoutPauses(period, pauses)
+  const percent = (share: number): string => `${(share * 100).toFixed(2)}%`
+  // Only numbers of our own stand in a style.
+  const mark = (is: string, from: number, to: number, title: string): Html =>
+    html`<i class="${is}" style="left:${percent(place(from))};width:${percent(place(to) - place(from))}" title="${title}"></i>`
+  const lines = pauses.map(({ from }) => mark('pause', from, from, 'paused'))
+  const rows = [...tracks].map(([name, spans]) => {
+    const bars = spans.map(({ is, from, to, title }) =>
+      mark(is, from, to, `${title}: ${sayRoughly((to - from) / 1000)}, from ${sayWhen(from)}`),
+    )
+    return html`<div class="track"><span>${name}</span><span class="bar">${[...bars, ...lines]}</span></div>`
+  })
+  const ticks = [0, 0.25, 0.5, 0.75, 1].map(share => html`<span>${sayRoughly(share * seconds)}</span>`)
+  return html`<p class="key dim"><span><i></i>working</span> <span><i class="waiting"></i>being checked</span> <span><i class="failed"></i>failed</span> <span><i class="pause"></i>paused, see below</span></p>
+${rows}
+${waiting.map(node => html`<div class="track dim"><span>${node}</span><span>not started</span></div>`)}
+<div class="track dim"><span></span><span class="ticks">${ticks}</span></div>`
+}
+
+const pauseTable = (pauses: readonly Pause[]): Html =>
+  orNone(
+    pauses,
+    htmlTable(
+      ['from', 'for', 'why', 'continued by'],
+      pauses.map(({ from, to, stop, endedBy }) => [
+        sayWhen(from),
+        endedBy === undefined ? 'until now' : sayRoughly((to - from) / 1000),
+        stop?.reason ?? 'dcosctl ended without a message: it was killed, or its host went down',
+        endedBy ?? 'nobody yet',
+      ]),
+    ),
+  )
+
+const resolutions = {
+  done: 'this step is done',
+  'not-done': 'this step is not done',
+  repair: 'repair this step',
+} as const
+
+/** What people answered for, before and during the run. */
+function decisionTable(events: readonly Journaled[], { plan }: RunState): Html {
+  const titles = titlesOf(plan)
+  const title = (part: string): string => {
+    const named = titles.get(part)
+    return [named?.lane?.node ?? [], named?.title ?? part].flat().join(': ')
+  }
+  const made = events.flatMap((event): readonly (readonly string[])[] => {
+    const at = sayWhen(Date.parse(event.at))
+    switch (event.event) {
+      case 'overridden':
+        return [[at, event.by, `continue although this check fails: ${title(event.part)}`, event.reason]]
+      case 'resolved':
+        return [[at, event.by, `${resolutions[event.as]}: ${title(event.part)}`, event.reason]]
+      case 'node-dropped':
+        return [[at, 'Mesos', `${event.node} left the run`, `${event.id} is marked gone`]]
+      case 'held':
+        return [[at, event.by, `put ${event.node} on hold`, event.reason]]
+      case 'released':
+        return [[at, event.by, `released ${event.node}`, '']]
+      case 'run-abandoned':
+        return [[at, event.by, 'gave up the run', event.reason]]
+      default:
+        return []
+    }
+  })
+  const accepted = plan.accepted.map(({ what, by, reason }) => ['before the start', by, `accepted: ${what}`, reason])
+  const rows = [...accepted, ...made]
+  return orNone(rows, htmlTable(['when', 'who', 'what', 'reason'], rows))
+}
+
+function checkTable({ checks, passedAtOnce }: RunHistory): Html {
+  const rows = checks.map(({ where, title, saw, took, ending }) => [where, title, saw, sayRoughly(took), ending])
+  const atOnce = `${passedAtOnce} passed at once.`
+  if (rows.length === 0) return html`<p>${atOnce}</p>`
+  return html`<p>${atOnce} ${rows.length} had to wait:</p>
+${htmlTable(['where', 'check', 'last seen', 'waited', 'ending'], rows)}`
+}
+
+function log(events: readonly Journaled[], { run, plan }: RunState): Html {
+  const titles = titlesOf(plan)
+  const lines = events.slice(-longestLog).flatMap(event => {
+    const said = sentence(event, titles)
+    return said ? [`${event.at.slice(0, 19).replace('T', ' ')} ${said.where.padEnd(16)} ${oneLine(said.text)}`] : []
+  })
+  const cut =
+    events.length > longestLog ? `The last ${longestLog} events. All of them: dcosctl run log ${run}` : 'Times are UTC.'
+  return html`<details open><summary>${events.length} events</summary><p class="dim">${cut}</p><pre>${lines.join('\n')}</pre></details>`
+}

@@ -1,0 +1,37 @@
+// Turns rows into listr2 tasks that never run.
+import { Listr, type ListrDefaultRendererTask, ListrTaskState } from 'listr2'
+import { oneLine } from '../../base/text/one-line.ts'
+import { wrap } from '../../base/text/wrap.ts'
+import type { Mark, Row } from './marks.ts'
+
+const stateOf: { readonly [M in Mark]: ListrTaskState } = {
+  'not-begun': ListrTaskState.WAITING,
+  'under-way': ListrTaskState.STARTED,
+  done: ListrTaskState.COMPLETED,
+  stopped: ListrTaskState.FAILED,
+  stands: ListrTaskState.CANCELLED,
+}
+
+/** `columns` is the width of a line, two less for each level. */
+export function setTasks(tasks: ListrDefaultRendererTask[], rows: readonly Row[], columns: number): void {
+  tasks.length = Math.min(tasks.length, rows.length)
+  rows.forEach(({ mark, lines, rows: inner }, index) => {
+    const task = tasks[index] ?? newTask()
+    tasks[index] = task
+    task.title = lines.flatMap(line => wrap(oneLine(line), columns)).join('\n')
+    task.state = stateOf[mark]
+    task.subtasks ??= []
+    setTasks(task.subtasks, inner, columns - 2)
+  })
+}
+
+function newTask(): ListrDefaultRendererTask {
+  const list = new Listr<unknown, 'default', 'silent'>([{ title: '', task: () => undefined }], {
+    registerSignalListeners: false,
+    exitOnError: false,
+  })
+  const [task] = list.tasks
+  if (!task) throw new Error('listr2 made no task')
+  task.isEnabled = () => true
+  return task
+}

@@ -1,0 +1,90 @@
+// Describes an event in one line.
+import type { TimedEvent } from '../../engine/events.ts'
+import type { PartId } from '../../plan/types.ts'
+import { type Named, titleWithDetails, withoutNodePrefix } from './titles.ts'
+
+export interface Sentence {
+  /** A node, a stage, or the run. */
+  readonly where: string
+  readonly text: string
+}
+
+const theRun = 'run'
+
+/** Undefined for events that only a redrawn screen shows. */
+export function sentence(event: TimedEvent, titles: ReadonlyMap<PartId, Named>): Sentence | undefined {
+  const run = (text: string): Sentence => ({ where: theRun, text })
+  const at = (part: PartId, say: (title: string) => string): Sentence => {
+    const { title, stage, lane } = titles.get(part) ?? { title: part, stage: theRun }
+    return { where: lane?.node ?? stage, text: say(title) }
+  }
+  const bare = (part: PartId, text: string): string => {
+    const node = titles.get(part)?.lane?.node
+    return node === undefined ? text : withoutNodePrefix(node, text)
+  }
+
+  switch (event.event) {
+    case 'run-started':
+      return run(`${event.plan.title} (run ${event.run}, by ${event.by.user} on ${event.by.host})`)
+    case 'run-resumed':
+      return run(`resumed by ${event.by.user} on ${event.by.host}`)
+    case 'step-started':
+      return at(event.part, title => `> ${title}`)
+    case 'step-named':
+      return at(event.part, () => `    its name is ${event.name}`)
+    case 'step-finished':
+      return at(event.part, title => `+ ${titleWithDetails(title, bare(event.part, event.evidence))}`)
+    case 'step-failed':
+      return at(event.part, title => `! ${title} failed: ${event.error}`)
+    case 'brought-back':
+      return at(event.part, title => `+ started again, ${title}: ${event.evidence}`)
+    case 'gate-unwell': {
+      const { saw, wanted } = event.verdict
+      return at(event.part, title => `? ${title}: ${bare(event.part, saw)} (expected: ${wanted})`)
+    }
+    case 'gate-passed': {
+      const { well, saw } = event.verdict
+      if (!well)
+        return at(event.part, title => `! ${title}: continued by your override, although ${bare(event.part, saw)}`)
+      return at(event.part, title => `+ ${titleWithDetails(title, bare(event.part, saw))}`)
+    }
+    case 'lane-started':
+      return { where: event.node, text: `= starting: ${event.because}` }
+    case 'lane-finished':
+      return { where: event.node, text: '= done' }
+    case 'lane-stopped':
+      return { where: event.node, text: `! failed: ${withoutNodePrefix(event.node, event.stop.reason)}` }
+    case 'soaked':
+      return at(event.rolling, title => `= ${title}: the canaries are healthy`)
+    case 'node-dropped':
+      return { where: event.node, text: `= left the run: Mesos has marked ${event.id} gone` }
+    case 'held':
+      return { where: event.node, text: `= put on hold by ${event.by}: ${event.reason}` }
+    case 'released':
+      return { where: event.node, text: `= released by ${event.by}` }
+    case 'overridden':
+      return at(event.part, title => `! ${title}: overridden by ${event.by}: ${event.reason}`)
+    case 'resolved':
+      return at(event.part, title => `! ${title}: ${event.as}, says ${event.by}: ${event.reason}`)
+    case 'run-paused':
+      return run(`! paused: ${event.stop.reason}`)
+    case 'run-failed':
+      return run(`! failed: ${event.stop.reason}`)
+    case 'run-finished':
+      return run(
+        event.behind
+          ? `! finished, but these have joined: ${event.behind.map(({ node, saw }) => `${node} ${saw}`).join('; ')}`
+          : '+ finished',
+      )
+    case 'run-abandoned':
+      return run(`! abandoned by ${event.by}: ${event.reason}`)
+    case 'said':
+      return at(event.part, () => `    ${bare(event.part, event.text)}`)
+    case 'waiting':
+      return at(event.part, () => `    ${event.text}`)
+    case 'stopping':
+      return run(`! ${event.text}`)
+    case 'gate-asked':
+      return undefined
+  }
+}

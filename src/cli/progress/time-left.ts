@@ -1,0 +1,133 @@
+// Estimates how long a rolling still takes, from the nodes that are done, before that from the plan.
+import type { TimedEvent } from '../../engine/events.ts'
+import { rollingsOf, sayAbout, secondsFor } from '../../plan/estimate.ts'
+import type { NodeName, PartId, Plan, Rolling } from '../../plan/types.ts'
+import { titlesOf } from './titles.ts'
+
+interface Times {
+  /** In ms since 1970, of nodes in progress. */
+  readonly started: Map<NodeName, number>
+  readonly failed: Set<NodeName>
+  /** Their work was done already, so their time says nothing about the others. */
+  readonly onlyChecked: Set<NodeName>
+  finished: number
+  /** Nodes whose time was measured, and the total in ms. */
+  measured: number
+  took: number
+  lastFinishedAt: number
+  soaked: boolean
+}
+
+export interface TimeLeft {
+  hear(event: TimedEvent): void
+  /** `2 of 12 done, about 40 min left`. */
+  say(rolling: Rolling, now: number): string
+  /** `about 40 min left`; undefined if nothing is known yet, or no node is left. */
+  of(rolling: Rolling, now: number): string | undefined
+  /** Seconds that one of its nodes took. */
+  measured(rolling: PartId): number | undefined
+}
+
+export function timeLeft(): TimeLeft {
+  const rollings = new Map<PartId, Times>()
+  const timesOf = (id: PartId): Times => {
+    const nothing = { finished: 0, measured: 0, took: 0, lastFinishedAt: 0, soaked: false }
+    const times = rollings.get(id) ?? { started: new Map(), failed: new Set(), onlyChecked: new Set(), ...nothing }
+    rollings.set(id, times)
+    return times
+  }
+
+  let plan: Pick<Plan, 'stages' | 'estimates'> = { stages: [] }
+  let titles: ReturnType<typeof titlesOf> = new Map()
+  const planned = (id: PartId) => plan.estimates?.find(({ of }) => of === id)
+  const measured = (id: PartId): number | undefined => {
+    const times = rollings.get(id)
+    return times && times.measured > 0 ? times.took / times.measured / 1000 : undefined
+  }
+
+  const left = (rolling: Rolling, now: number): string | undefined => {
+    const [times, each] = [rollings.get(rolling.id), measured(rolling.id) ?? planned(rolling.id)?.each]
+    const seconds = times && each !== undefined ? secondsLeft(rolling, times, each, now) : undefined
+    if (seconds === undefined) return undefined
+    const later = rollingsOf(plan).reduce((sum, other) => {
+      const estimate = planned(other.id)
+      return estimate && !rollings.has(other.id) ? sum + secondsFor(other, estimate) : sum
+    }, 0)
+    const [own, all] = [sayAbout(seconds), sayAbout(seconds + later)]
+    return `${own} left${all === own ? '' : `, ${all.replace('about ', '')} in all`}`
+  }
+
+  return {
+    of: left,
+    measured,
+    say(rolling, now) {
+      const done = `${rollings.get(rolling.id)?.finished ?? 0} of ${rolling.lanes.length} done`
+      return [done, left(rolling, now) ?? []].flat().join(', ')
+    },
+    hear(event) {
+      const at = Date.parse(event.at)
+      switch (event.event) {
+        case 'run-started':
+          plan = event.plan
+          titles = titlesOf(event.plan)
+          return
+        case 'step-finished': {
+          const lane = titles.get(event.part)?.lane
+          if (lane && event.found === 'in-place') timesOf(lane.rolling).onlyChecked.add(lane.node)
+          return
+        }
+        case 'run-resumed':
+          // A node that waited for the operator says nothing about the others.
+          for (const { started } of rollings.values()) started.clear()
+          return
+        case 'lane-started': {
+          const times = timesOf(event.rolling)
+          times.started.set(event.node, at)
+          times.failed.delete(event.node)
+          return
+        }
+        case 'lane-finished': {
+          const times = timesOf(event.rolling)
+          const started = times.started.get(event.node)
+          times.started.delete(event.node)
+          times.finished++
+          times.lastFinishedAt = at
+          if (started === undefined || times.onlyChecked.has(event.node)) return
+          times.measured++
+          times.took += at - started
+          return
+        }
+        case 'lane-stopped': {
+          const times = timesOf(event.rolling)
+          times.started.delete(event.node)
+          times.failed.add(event.node)
+          return
+        }
+        case 'node-dropped':
+          for (const { id, lanes } of rollingsOf(plan)) {
+            if (!lanes.some(({ node }) => node === event.node)) continue
+            // Like a failed one, it takes no more time.
+            timesOf(id).started.delete(event.node)
+            timesOf(id).failed.add(event.node)
+          }
+          return
+        case 'soaked':
+          timesOf(event.rolling).soaked = true
+      }
+    },
+  }
+}
+
+function secondsLeft(rolling: Rolling, times: Times, each: number, now: number): number | undefined {
+  const { lanes, atMost, canaries, soak } = rolling
+  const inProgress = [...times.started.values()].map(started => Math.max(0, each - (now - started) / 1000))
+  const waiting = lanes.length - times.finished - times.failed.size - inProgress.length
+  if (waiting + inProgress.length <= 0) return undefined
+
+  const canariesLeft = Math.max(0, Math.min(canaries, lanes.length) - times.finished)
+  const alone = Math.max(0, canariesLeft - inProgress.length)
+  const toSoak = canaries === 0 || times.soaked || lanes.length <= canaries ? 0 : soak
+  const soakedFor = canariesLeft > 0 ? 0 : (now - times.lastFinishedAt) / 1000
+  const sideBySide = ((waiting - alone) * each + inProgress.reduce((sum, left) => sum + left, 0)) / atMost
+  return alone * each + Math.max(0, toSoak - soakedFor) + Math.max(sideBySide, ...inProgress)
+}

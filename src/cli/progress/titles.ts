@@ -1,0 +1,47 @@
+// Looks up the titles of a plan's parts.
+import type { LanePart, NodeName, PartId, Plan } from '../../plan/types.ts'
+
+export interface Named {
+  /** In a lane without the node's name, which is shown beside it. */
+  readonly title: string
+  readonly stage: string
+  readonly lane?: { readonly rolling: PartId; readonly node: NodeName }
+}
+
+/** Includes inner parts. */
+export function titlesOf(plan: Plan): ReadonlyMap<PartId, Named> {
+  const titles = new Map<PartId, Named>()
+  const add = (part: LanePart, stage: string, lane?: Named['lane']) => {
+    const inner = part.kind === 'during' ? [part.open, ...part.parts, part.close] : []
+    for (const { id, title } of [part, ...inner])
+      titles.set(id, lane ? { title: titleWithout(lane.node, title), stage, lane } : { title, stage })
+  }
+  for (const { id: stage, parts } of plan.stages)
+    for (const part of parts) {
+      if (part.kind !== 'rolling') {
+        add(part, stage)
+        continue
+      }
+      titles.set(part.id, { title: part.title, stage })
+      for (const { node, parts } of part.lanes) for (const inner of parts) add(inner, stage, { rolling: part.id, node })
+    }
+  return titles
+}
+
+/** The node's name is shown beside the title, so it is removed at either end. */
+function titleWithout(node: NodeName, title: string): string {
+  if (title.startsWith(`${node} `)) return title.slice(node.length + 1)
+  return title.endsWith(` ${node}`) ? title.slice(0, -node.length - 1) : title
+}
+
+/** Removes `m1: ` at the beginning. A sentence about m1 stays as it is. */
+export const withoutNodePrefix = (node: NodeName, text: string): string =>
+  text.startsWith(`${node}: `) ? text.slice(node.length + 2) : text
+
+/** Adds what was seen, except for what the title says already. */
+export function titleWithDetails(title: string, saw: string): string {
+  if (saw.toLowerCase().startsWith(title.toLowerCase())) return saw
+  const isNews = (clause: string) => !clause.includes(' ') || !title.toLowerCase().includes(clause.toLowerCase())
+  const news = saw.split(', ').filter(isNews)
+  return news.length === 0 ? title : `${title} (${news.join(', ')})`
+}

@@ -1,0 +1,112 @@
+// Collects what the screen of a run shows.
+import type { TimedEvent } from '../../engine/events.ts'
+import { followRun, initialState, type RunState } from '../../engine/state.ts'
+import type { NodeName, PartId } from '../../plan/types.ts'
+import { type TimeLeft, timeLeft } from './time-left.ts'
+import { type Named, titlesOf } from './titles.ts'
+
+/** What was last reported about a part. */
+interface Sight {
+  readonly text: string
+  /** In ms since 1970. */
+  readonly at: number
+  /** Seconds until the gate gives up, at that time. */
+  readonly left?: number
+}
+
+export interface Watch {
+  readonly state: RunState
+  readonly titles: ReadonlyMap<PartId, Named>
+  /** In ms since 1970. */
+  readonly begunAt: number
+  readonly since: ReadonlyMap<PartId, number>
+  /** For running parts, and rollings that wait. */
+  readonly sights: ReadonlyMap<PartId, Sight>
+  /** By rolling: the last part mentioned for each active lane. */
+  readonly at: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
+  readonly timeLeft: TimeLeft
+  /** Set once the operator asked the run to stop. */
+  readonly stopping: string | undefined
+  hear(event: TimedEvent): void
+}
+
+export function watch(first: Extract<TimedEvent, { event: 'run-started' }>): Watch {
+  const { state, hear } = followRun(initialState(first))
+  const titles = titlesOf(first.plan)
+  const since = new Map<PartId, number>()
+  const sights = new Map<PartId, Sight>()
+  const at = new Map<PartId, Map<NodeName, PartId>>([...state.rollings.keys()].map(id => [id, new Map()]))
+  const left = timeLeft()
+  left.hear(first)
+  let stopping: string | undefined
+
+  const hearOf = (part: PartId): void => {
+    const lane = titles.get(part)?.lane
+    if (lane) at.get(lane.rolling)?.set(lane.node, part)
+  }
+  const ended = (part: PartId): void => {
+    hearOf(part)
+    since.delete(part)
+    sights.delete(part)
+  }
+
+  return {
+    state,
+    titles,
+    begunAt: Date.parse(first.at),
+    since,
+    sights,
+    at,
+    timeLeft: left,
+    get stopping() {
+      return stopping
+    },
+    hear(event) {
+      const now = Date.parse(event.at)
+      left.hear(event)
+      switch (event.event) {
+        case 'said':
+          hearOf(event.part)
+          sights.set(event.part, { text: event.text, at: now })
+          return
+        case 'gate-asked': {
+          hearOf(event.part)
+          const { well, saw, wanted } = event.verdict
+          const text = well ? `healthy so far: ${saw}` : `${saw} (expected: ${wanted})`
+          sights.set(event.part, { text, at: now, left: event.secondsLeft })
+          return
+        }
+        case 'waiting':
+          sights.set(event.part, { text: event.text, at: now })
+          return
+        case 'stopping':
+          stopping = event.text
+          return
+        case 'run-resumed':
+          stopping = undefined
+          sights.clear()
+          break
+        case 'step-started':
+          hearOf(event.part)
+          since.set(event.part, now)
+          break
+        case 'step-finished':
+        case 'step-failed':
+        case 'gate-passed':
+        case 'brought-back':
+        case 'resolved':
+          ended(event.part)
+          break
+        case 'lane-started':
+        case 'soaked':
+          sights.delete(event.rolling)
+          break
+        case 'lane-finished':
+        case 'lane-stopped':
+          at.get(event.rolling)?.delete(event.node)
+          break
+      }
+      hear(event)
+    },
+  }
+}

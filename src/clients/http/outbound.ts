@@ -1,0 +1,123 @@
+// Connects to servers outside the cluster, through a proxy if the environment names one.
+// Node's own `proxyEnv` needs 22.21, and gives up where the proxy refuses.
+
+import { once } from 'node:events'
+import http from 'node:http'
+import https from 'node:https'
+import net, { type Socket } from 'node:net'
+import { unescape as percentDecoded } from 'node:querystring'
+import tls from 'node:tls'
+import { because, Failed } from '../../base/errors.ts'
+import { warnOnce } from '../../base/text/warn-once.ts'
+import { type Destination, destinationOf, proxyFor } from './proxy-variables.ts'
+
+export interface Outbound {
+  readonly environment: NodeJS.ProcessEnv
+  /** Says what to correct, although the connection works. */
+  readonly warn: (line: string) => void
+}
+
+export const usualOutbound: Outbound = { environment: process.env, warn: warnOnce }
+
+/** Neither the proxy nor the direct way led there. The message names no destination: it may be secret. */
+export class NoWayOut extends Failed {
+  /** Of the direct attempt. */
+  readonly code: string
+
+  constructor(refusal: string, direct: unknown) {
+    const code = direct instanceof Error && 'code' in direct ? String(direct.code) : 'ETIMEDOUT'
+    super(`${refusal}; without it: ${code}`)
+    this.code = code
+  }
+}
+
+/** Milliseconds for each of the two ways. Callers allow ten seconds for both. */
+const attemptTimeoutMs = 4500
+const connectTimeoutMs = 10_000
+
+/** For `http.request` or `https.request`. It keeps connections open. */
+export function agentFor(protocol: string, outbound: Outbound): http.Agent {
+  const isTls = protocol === 'https:'
+  const agent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
+  const direct = agent.createConnection.bind(agent)
+  agent.createConnection = (options, done) => {
+    const destination = { host: options.host ?? '', port: Number(options.port), isTls }
+    if (proxyFor(destination, outbound.environment) === undefined) return direct(options, done)
+    connectOutbound(destination, outbound).then(
+      socket => done?.(null, socket),
+      error => done?.(error, new net.Socket()),
+    )
+    return undefined
+  }
+  return agent
+}
+
+/** With TLS, the certificate has been checked. @throws NoWayOut, or an error of Node with its code */
+export async function connectOutbound(destination: Destination, outbound: Outbound): Promise<Socket> {
+  const { host, isTls } = destination
+  const socket = await connectTcp(destination, outbound)
+  if (!isTls) return socket
+  return ready(tls.connect({ socket, host, servername: serverName(host) }), 'secureConnect', connectTimeoutMs)
+}
+
+/** Proxies of companies often lead only to the internet, and servers inside answer directly. */
+async function connectTcp(destination: Destination, { environment, warn }: Outbound): Promise<Socket> {
+  const { host, port } = destination
+  const direct = (timeoutMs: number) => ready(net.connect({ host, port, noDelay: true }), 'connect', timeoutMs)
+  const proxy = proxyFor(destination, environment)
+  if (proxy === undefined) return direct(connectTimeoutMs)
+  const answer = await tunnel(proxy, destination)
+  if ('socket' in answer) return answer.socket
+  const socket = await direct(attemptTimeoutMs).catch(error => Promise.reject(new NoWayOut(answer.refusal, error)))
+  warn(`Add ${host} to NO_PROXY: it was reached directly, because ${answer.refusal}.`)
+  return socket
+}
+
+/** Also for plain HTTP: only then can't the proxy's refusal be mistaken for the server's answer. */
+async function tunnel(
+  proxy: string,
+  { host, port }: Destination,
+): Promise<{ readonly socket: Socket } | { readonly refusal: string }> {
+  const url = URL.parse(proxy.includes('://') ? proxy : `http://${proxy}`)
+  if (!url || !/^https?:$/.test(url.protocol)) return { refusal: "the proxy's address is not an http or https URL" }
+  const via = destinationOf(url)
+  const path = `${net.isIPv6(host) ? `[${host}]` : host}:${port}`
+  const login = basicLogin(url)
+  const request = (via.isTls ? https : http).request({
+    host: via.host,
+    port: via.port,
+    servername: serverName(via.host),
+    method: 'CONNECT',
+    path,
+    headers: { host: path, ...(login && { 'proxy-authorization': login }) },
+    agent: false,
+  })
+  const timer = setTimeout(() => request.destroy(timedOut()), attemptTimeoutMs)
+  try {
+    const [{ statusCode }, socket] = await once(request.end(), 'connect')
+    if (statusCode === 200) return { socket }
+    socket.destroy()
+    return { refusal: `the proxy ${url.host} answered ${statusCode}${statusCode === 407 ? ' (it wants a login)' : ''}` }
+  } catch (error) {
+    return { refusal: `the proxy ${url.host} failed (${because(error)})` }
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+/** The header's value for the user and password in a URL, if it has any. */
+export const basicLogin = ({ username, password }: URL): string | undefined =>
+  username || password
+    ? `Basic ${Buffer.from(percentDecoded(`${username}:${password}`)).toString('base64')}`
+    : undefined
+
+async function ready(socket: Socket, event: 'connect' | 'secureConnect', timeoutMs: number): Promise<Socket> {
+  const timer = setTimeout(() => socket.destroy(timedOut()), timeoutMs)
+  await once(socket, event).finally(() => clearTimeout(timer))
+  return socket
+}
+
+const timedOut = (): Error => Object.assign(new Failed('no answer in time'), { code: 'ETIMEDOUT' })
+
+/** RFC 6066 allows no addresses there. */
+const serverName = (host: string): string => (net.isIP(host) ? '' : host)

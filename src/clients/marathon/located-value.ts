@@ -1,0 +1,42 @@
+// A value in an app definition, with its place.
+import { isObject } from '../../base/same-json.ts'
+
+// Missing values and wrong types read as undefined, so that no definition breaks a rule.
+
+type Key = string | number
+
+export class LocatedValue {
+  readonly value: unknown
+  readonly path: readonly Key[]
+
+  constructor(value: unknown, path: readonly Key[] = []) {
+    this.value = value
+    this.path = path
+  }
+
+  at(...keys: readonly Key[]): LocatedValue {
+    return keys.reduce<LocatedValue>(
+      (spot, key) => new LocatedValue(childOf(spot.value, key), [...spot.path, key]),
+      this,
+    )
+  }
+
+  get isThere(): boolean {
+    return this.value !== undefined && this.value !== null
+  }
+  get text(): string | undefined {
+    return typeof this.value === 'string' ? this.value : undefined
+  }
+  get number(): number | undefined {
+    return typeof this.value === 'number' ? this.value : undefined
+  }
+  get items(): readonly LocatedValue[] {
+    return Array.isArray(this.value) ? this.value.map((_, index) => this.at(index)) : []
+  }
+  get fields(): readonly (readonly [name: string, value: LocatedValue])[] {
+    return isObject(this.value) ? Object.keys(this.value).map(name => [name, this.at(name)]) : []
+  }
+}
+
+const childOf = (value: unknown, key: Key): unknown =>
+  typeof value === 'object' && value !== null && Object.hasOwn(value, key) ? Reflect.get(value, key) : undefined

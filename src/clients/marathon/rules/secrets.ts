@@ -1,0 +1,40 @@
+// The environment, and secrets.
+import { isObject } from '../../../base/same-json.ts'
+import type { LocatedValue } from '../located-value.ts'
+import type { Draft } from './draft.ts'
+import { shape } from './shape.ts'
+
+const { either, map, object, requiredText, text } = shape
+
+const variable = either(({ value }) =>
+  isObject(value) ? object({ secret: text({ required: true }) }, { strict: true }) : text(),
+)
+
+export const appEnvironmentField = map(variable)
+
+export const podEnvironmentField = map(variable, {
+  pattern: { test: name => /^[a-zA-Z_]\w{0,253}$/.test(name), advice: 'name it with letters, digits and underscores' },
+})
+
+export const secretsField = map(object({ source: requiredText() }))
+
+export function checkSecret(draft: Draft, user: LocatedValue, reason: string, reportedAt = user.path): void {
+  const at = user.at('secret')
+  if (at.text !== undefined && !draft.at('secrets', at.text).isThere)
+    draft.refuse(at, reason, 'define it: "secrets": {"NAME": {"source": …}}', { reportedAt })
+}
+
+export function environmentAndSecrets(draft: Draft): void {
+  const secrets = draft.at('secrets')
+  if (secrets.isThere) draft.needFeature(secrets, 'secrets')
+  const ofContainers = draft.at('containers').items.map(each => each.at('environment'))
+  for (const { fields, path } of [secrets, draft.at('env'), draft.at('environment'), ...ofContainers])
+    for (const [index, [name, at]] of fields.entries()) {
+      if (name === '')
+        draft.refuse(at, 'must not be empty', 'give it a name', {
+          message: 'A name is empty.',
+          reportedAt: [...path, 'keys', index],
+        })
+      checkSecret(draft, at, 'references an undefined secret', [...at.path, 'secret'])
+    }
+}

@@ -1,0 +1,224 @@
+// Describes the types, limits and defaults of fields, and reads values as Marathon does.
+import { isJson, isObject, type Json } from '../../../base/same-json.ts'
+import { LocatedValue } from '../located-value.ts'
+import { fieldName, type Objection } from './objection.ts'
+
+interface Options {
+  readonly required?: true
+  readonly default?: Json
+  /** The default before this minor version. */
+  readonly formerly?: readonly [minor: number, value: Json]
+  /** The minor version that introduced the field. */
+  readonly since?: number
+  /** Of a number, or of the length of a text or list. */
+  readonly min?: number
+  readonly max?: number
+  readonly pattern?: Pattern
+  /** Otherwise an empty list or map is like none. */
+  readonly keepsEmpty?: true
+  /** Order and repetitions mean nothing. */
+  readonly isSet?: true
+  /** Otherwise Marathon reads anything that is no object as an empty one. */
+  readonly strict?: true
+}
+
+export interface Pattern {
+  test(text: string): boolean
+  readonly advice: string
+}
+
+export type FieldShapes = Readonly<Record<string, Shape>>
+
+type Plain = Options &
+  (
+    | { readonly type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status' }
+    | { readonly type: 'word'; readonly words: readonly string[] }
+    | { readonly type: 'list' | 'map'; readonly of: Shape }
+    | { readonly type: 'object'; readonly fields: FieldShapes }
+  )
+
+export type Shape = Plain | (Options & { readonly type: 'either'; readonly pick: (value: LocatedValue) => Plain })
+
+const simple =
+  (type: 'text' | 'number' | 'int' | 'long' | 'flag' | 'date' | 'status', usual: Options = {}) =>
+  (options: Options = {}): Plain => ({ type, ...usual, ...options })
+
+const namePattern: Pattern = {
+  test: text => /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text),
+  advice: 'use lower-case letters, digits and hyphens, with a letter or digit at both ends',
+}
+
+export const shape = {
+  text: simple('text'),
+  requiredText: simple('text', { required: true, min: 1 }),
+  name: simple('text', { min: 1, max: 63, pattern: namePattern }),
+  portName: simple('text', { min: 1, pattern: namePattern }),
+  path: simple('text', { min: 1, max: 1024 }),
+  amount: simple('number', { min: 0 }),
+  int: simple('int'),
+  count: simple('int', { min: 0 }),
+  long: simple('long', { min: 0 }),
+  port: simple('int', { min: 0, max: 65_535 }),
+  flag: simple('flag'),
+  /** These two are written by Marathon, and are no part of a definition. */
+  date: simple('date'),
+  status: simple('status'),
+  /** In any letter case. */
+  word: (words: readonly string[], options: Options = {}): Plain => ({ type: 'word', words, ...options }),
+  list: (of: Shape, options: Options = {}): Plain => ({ type: 'list', of, ...options }),
+  set: (of: Shape, options: Options = {}): Plain => ({ type: 'list', of, isSet: true, ...options }),
+  map: (of: Shape, options: Options = {}): Plain => ({ type: 'map', of, ...options }),
+  labels: (options: Options = {}): Plain => ({ type: 'map', of: { type: 'text' }, ...options }),
+  object: (fields: FieldShapes, options: Options = {}): Plain => ({ type: 'object', fields, ...options }),
+  either: (pick: (value: LocatedValue) => Plain, options: Options = {}): Shape => ({
+    type: 'either',
+    pick,
+    ...options,
+  }),
+}
+
+export const shapeFor = (of: Shape, value: unknown): Plain =>
+  of.type === 'either' ? of.pick(new LocatedValue(value)) : of
+
+export const defaultOf = (of: Shape, minor: number): Json | undefined =>
+  of.formerly && minor < of.formerly[0] ? of.formerly[1] : of.default
+
+export const isStatus = ({ type }: Shape): boolean => type === 'status' || type === 'date'
+
+export const hasNothing = (value: unknown): boolean =>
+  value === undefined || value === null || (typeof value === 'object' && Object.keys(value).length === 0)
+
+export const isLikeNone = (of: Shape, value: unknown): boolean =>
+  (of.type === 'list' || of.type === 'map') && !of.keepsEmpty && hasNothing(value)
+
+/** Marathon's name for the type, ours, and what to write. */
+const types = {
+  text: ['jsstring', 'text', 'write one value in quotes'],
+  number: ['jsnumber', 'a number', 'write a number, without quotes or a unit'],
+  int: ['int', 'a whole number in its range', 'write a whole number below 2147483648'],
+  long: ['long', 'a whole number', 'write a whole number'],
+  flag: ['jsboolean', 'true or false', 'write true or false, without quotes'],
+  date: ['date.isoformat', 'a date', 'remove it: Marathon sets it'],
+  list: ['jsarray', 'a list', 'put it in [ ]'],
+  map: ['jsobject', 'an object', 'write {"name": "value"}'],
+} as const
+
+/** Returns copies with defaults, and without unknown fields. A wrong value stays as it is. */
+export class ShapeReader {
+  readonly objections: Objection[] = []
+  readonly #minor: number
+
+  constructor(minor: number) {
+    this.#minor = minor
+  }
+
+  read(given: Shape, at: LocatedValue): Json {
+    const of = shapeFor(given, at.value)
+    const { value } = at
+    switch (of.type) {
+      case 'status':
+        return null
+      case 'date':
+        return at.number === undefined && Number.isNaN(Date.parse(at.text ?? '')) ? this.#wrongType(at, 'date') : null
+      case 'flag':
+        return typeof value === 'boolean' ? value : this.#wrongType(at, 'flag')
+      case 'text':
+        // Where an object may stand instead, Marathon asks for that.
+        if (typeof value !== 'string') return this.#wrongType(at, 'text', given === of ? undefined : 'jsobject')
+        if (this.#hasLength(of, at, value.length)) this.#match(of, at, value)
+        return value
+      case 'word':
+        return (
+          of.words.find(word => word.toLowerCase() === at.text?.toLowerCase()) ??
+          this.#malformed(
+            at,
+            'error.unknown.enum.literal',
+            'has an unknown value',
+            `write "${of.words.join('" or "')}"`,
+          )
+        )
+      case 'list':
+        if (!Array.isArray(value)) return this.#wrongType(at, 'list')
+        this.#hasLength(of, at, value.length)
+        return at.items.map(item => this.read(of.of, item))
+      case 'map':
+        if (!isObject(value)) return this.#wrongType(at, 'map')
+        for (const [name, inner] of at.fields) this.#match(of, inner, name)
+        return Object.fromEntries(at.fields.map(([name, inner]) => [name, this.read(of.of, inner)]))
+      case 'object':
+        if (isObject(value) || !of.strict) return this.readFields(of.fields, at, of.strict)
+        return this.#malformed(at, 'error.expected.jsobject', 'is not an object', example(of.fields))
+      default:
+        return this.#number(of, at)
+    }
+  }
+
+  readFields(fields: FieldShapes, at: LocatedValue, strict = false): Record<string, Json> {
+    const result: Record<string, Json> = {}
+    const known: string[] = []
+    for (const [name, of] of Object.entries(fields)) {
+      if ((of.since ?? 0) > this.#minor) continue
+      known.push(name)
+      const inner = at.at(name)
+      const given = inner.isThere ? inner : new LocatedValue(defaultOf(of, this.#minor), inner.path)
+      if (given.isThere) {
+        const value = this.read(of, given)
+        if (!isStatus(of) && (of.default !== undefined || !isLikeNone(of, value))) result[name] = value
+      } else if (of.required) this.#missing(at, name, of, strict)
+    }
+    for (const [name, { path }] of at.fields) {
+      if (known.includes(name)) continue
+      const since = fields[name]?.since
+      const advice = since === undefined ? 'remove it' : `remove it until you run Marathon 1.${since}`
+      this.objections.push({ is: 'unknown', path, message: `Marathon does not know the field ${name}.`, advice, known })
+    }
+    if (!isObject(at.value) && !Object.values(fields).some(({ required }) => required)) {
+      const message = `${fieldName(at.path)} is not an object, so Marathon takes its defaults instead.`
+      this.objections.push({ is: 'changed', path: at.path, message, advice: example(fields) })
+    }
+    return result
+  }
+
+  #missing(within: LocatedValue, name: string, of: Shape, strict: boolean): void {
+    const json = JSON.stringify(within.value)
+    const field = `"${name}": ${of.type === 'word' ? `"${of.words.join('" or "')}"` : '…'}`
+    const [reason, advice] = isObject(within.value)
+      ? [`'${name}' is undefined on object: ${json}`, `add ${field}`]
+      : [`${json} is not an object`, `write {${field}}`]
+    this.#malformed(within.at(name), strict ? 'error.path.missing' : reason, 'is missing', advice)
+  }
+
+  #number({ type, min = -Infinity, max = Infinity }: Plain, at: LocatedValue): Json {
+    const { number } = at
+    if (number === undefined || !Number.isFinite(number)) return this.#wrongType(at, 'number')
+    if (type === 'int' && (number | 0) !== number) return this.#wrongType(at, type)
+    if (type === 'long' && !Number.isInteger(number)) return this.#wrongType(at, type)
+    if (number < min) return this.#malformed(at, 'error.min', 'is too small', `write ${min} or more`)
+    const less = max === 1 ? 'write a share from 0 to 1, such as 0.5 for 50 %' : `write ${max} or less`
+    return number > max ? this.#malformed(at, 'error.max', 'is too large', less) : number
+  }
+
+  #hasLength({ min = 0, max = Infinity }: Plain, at: LocatedValue, length: number): boolean {
+    if (length < min) this.#malformed(at, 'error.minLength', 'is empty', 'fill it in')
+    if (length > max) this.#malformed(at, 'error.maxLength', 'is too long', `use at most ${max} characters`)
+    return length >= min && length <= max
+  }
+
+  #match({ pattern }: Plain, at: LocatedValue, text: string): void {
+    if (pattern && !pattern.test(text))
+      this.#malformed(at, 'error.pattern', 'has a form that Marathon refuses', pattern.advice)
+  }
+
+  #wrongType(at: LocatedValue, expected: keyof typeof types, code: string = types[expected][0]): Json {
+    const [, name, advice] = types[expected]
+    return this.#malformed(at, `error.expected.${code}`, `is not ${name}`, advice, { expected })
+  }
+
+  #malformed({ path, value }: LocatedValue, reason: string, what: string, advice: string, more = {}): Json {
+    this.objections.push({ is: 'malformed', path, reason, message: `${fieldName(path)} ${what}.`, advice, ...more })
+    return isJson(value) ? structuredClone(value) : String(value)
+  }
+}
+
+const example = (fields: FieldShapes): string =>
+  `write an object with "${Object.keys(fields).slice(0, 3).join('", "')}"`

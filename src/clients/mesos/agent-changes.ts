@@ -1,0 +1,92 @@
+// Finds changed attributes and resources with which Mesos lets no agent start again.
+// Source: apache/mesos src/slave/compatibility.cpp and docs/attributes-resources.md.
+import { z } from 'zod'
+import { Failed } from '../../base/errors.ts'
+import { jsonOf } from '../http/service.ts'
+
+/** Far more than any agent has. */
+const mostCharacters = 16_384
+
+/** `equal`: nothing may change. `additive`, since Mesos 1.5: nothing may go or get less. */
+export type ReconfigurationPolicy = 'equal' | 'additive'
+
+/**
+ * Both texts as in the agent's flags. @returns e.g. `rack is r1 and would become r2`; empty if the
+ * agent starts again
+ */
+export function refusedChanges(
+  flag: 'attributes' | 'resources',
+  was: string,
+  becomes: string,
+  policy: ReconfigurationPolicy,
+): readonly string[] {
+  const [longest] = [was, becomes].toSorted((a, b) => b.length - a.length)
+  if (longest && longest.length > mostCharacters) throw new Failed(`its ${flag} have ${longest.length} characters`)
+  // Mesos shows what it read from the file, not the file's name.
+  if (becomes.startsWith('file://')) return []
+  const [before, after] = [entriesOf(was), entriesOf(becomes)]
+  const names = new Set([...before.keys(), ...(policy === 'equal' ? after.keys() : [])])
+  return [...names].flatMap(name => {
+    const [old, next] = [before.get(name), after.get(name)]
+    if (old === undefined) return [`${name} would be added`]
+    if (next === undefined) return [`${name} is ${old} and would be gone`]
+    const isSame = old === next || (contains(next, old, false) && contains(old, next, false))
+    const isAllowed = isSame || (policy === 'additive' && contains(next, old, flag === 'resources'))
+    return isAllowed ? [] : [`${name} is ${old} and would become ${next}`]
+  })
+}
+
+const root = z.object({ root: z.string() }).optional()
+const resources = z.array(
+  z.object({
+    name: z.string(),
+    role: z.string().default('*'),
+    reservations: z.array(z.object({ role: z.string() })).default([]),
+    scalar: z.object({ value: z.number() }).optional(),
+    ranges: z.object({ range: z.array(z.object({ begin: z.number(), end: z.number() })) }).optional(),
+    set: z.object({ item: z.array(z.string()) }).optional(),
+    disk: z.object({ source: z.object({ path: root, mount: root }).optional() }).optional(),
+  }),
+)
+
+/** `rack:r1;zone:a`, `cpus:4;ports:[1-2]`, or resources as JSON. */
+function entriesOf(text: string): ReadonlyMap<string, string> {
+  const { data } = resources.safeParse(jsonOf(text))
+  if (data)
+    return new Map(
+      data.map(({ name, role, reservations, scalar, ranges, set, disk }) => {
+        const folder = disk?.source?.mount?.root ?? disk?.source?.path?.root
+        const spans = ranges?.range.map(({ begin, end }) => `${begin}-${end}`)
+        const value = scalar?.value ?? (spans ? `[${spans.join(', ')}]` : `{${set?.item.join(', ')}}`)
+        const of = reservations.at(-1)?.role ?? role
+        return [[name, of === '*' ? [] : `of ${of}`, folder ?? []].flat().join(' '), String(value)]
+      }),
+    )
+  const pairs = text.split(/[;\n]/).filter(pair => pair.trim() !== '')
+  return new Map(
+    pairs.map(pair => {
+      const [name = '', ...value] = pair.split(':')
+      return [name.trim(), value.join(':').trim()]
+    }),
+  )
+}
+
+function contains(next: string, old: string, mayGrow: boolean): boolean {
+  if (!old.startsWith('[')) return mayGrow && Number(next) >= Number(old)
+  const spans = spansIn(next)
+  return spansIn(old).every(([begin, end]) => spans.some(([from, to]) => from <= begin && end <= to))
+}
+
+/** Neighbours are one span: `[1-10, 11-20]` is `[1-20]`. */
+function spansIn(text: string): readonly (readonly [number, number])[] {
+  const spans = [...text.matchAll(/(?<!\d)(\d{1,15})-(\d{1,15})/g)].map(
+    ([, begin, end]) => [Number(begin), Number(end)] as const,
+  )
+  const joined: [number, number][] = []
+  for (const [begin, end] of spans.toSorted(([a], [b]) => a - b)) {
+    const last = joined.at(-1)
+    if (last && begin <= last[1] + 1) last[1] = Math.max(last[1], end)
+    else joined.push([begin, end])
+  }
+  return joined
+}

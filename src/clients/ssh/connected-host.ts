@@ -1,0 +1,180 @@
+// Implements a Host on top of one SSH connection.
+
+import { basename, dirname } from 'node:path/posix'
+import type { Duplex, Readable } from 'node:stream'
+import { formatForLog, logged, logOperation } from '../../base/debug-log.ts'
+import type { Secret } from '../../base/secret.ts'
+import { waitingFor } from '../../base/text/waiting.ts'
+import type { ServiceAnswer } from '../http/service.ts'
+import { carriedBy, carrierOf } from './carriers.ts'
+import type { SshConnection } from './connection.ts'
+import { startDeadline } from './deadline.ts'
+import { ForwardingRefused, formatExit, TooMuchOutput } from './errors.ts'
+import type { Host, HttpRequest, RunAs, RunOptions, ScriptResult, StreamOptions } from './host.ts'
+import { exchange } from './http-exchange.ts'
+import { outputOf } from './output-of.ts'
+import type { Relays } from './relays.ts'
+import { runOver } from './run-script.ts'
+
+const usualOutput = 4 * 1024 * 1024
+
+/** `put` is for scripts and settings, not for data. */
+const putTimeoutMs = 60_000
+
+/**
+ * Replaces the file atomically. Compares the size, because to `dd` a dropped connection looks like
+ * the end of the file. `sync FILE` on EL7 (coreutils 8.22) syncs everything, which is fine too.
+ */
+const putScript = `
+set -eu; umask 077
+temporary="$1/.$2.$$.dcosctl"
+trap 'rm -f "$temporary"' EXIT
+trap '' PIPE HUP
+dd of="$temporary" bs=65536 conv=fsync status=none
+size=$(wc -c <"$temporary")
+[ "$size" -eq "$4" ] || { echo "only $size of $4 bytes arrived" >&2; exit 1; }
+chmod "$3" "$temporary"
+mv -f "$temporary" "$1/$2"
+sync "$1"`
+
+export class ConnectedHost implements Host {
+  readonly name: string
+  readonly address: string
+  readonly #line: SshConnection
+  readonly #relays: Relays | undefined
+  readonly #sudoPassword: Secret | undefined
+  #forwards = true
+
+  /** @param relays for a node whose sshd does not forward */
+  constructor(
+    name: string,
+    address: string,
+    line: SshConnection,
+    relays: Relays | undefined,
+    sudoPassword: Secret | undefined,
+  ) {
+    this.name = name
+    this.address = address
+    this.#line = line
+    this.#relays = relays
+    this.#sudoPassword = sudoPassword
+  }
+
+  async run(script: string, options: RunOptions): Promise<ScriptResult> {
+    const operation = { kind: 'script', node: this.name, purpose: options.purpose } as const
+    return waitingFor(
+      'a command on',
+      this.name,
+      logged(operation, () => this.#collect(script, options), formatExit),
+    )
+  }
+
+  async stream(script: string, options: StreamOptions): Promise<Readable> {
+    const { purpose, as, args = [], signal, idleTimeoutMs } = options
+    const talk = {
+      purpose,
+      script,
+      as,
+      args,
+      stdin: undefined,
+      sudoPassword: this.#sudoPassword,
+      strict: true,
+      idleTimeoutMs,
+    }
+    const startedAt = performance.now()
+    const log = (result: string) => logOperation({ kind: 'script', node: this.name, purpose }, startedAt, result)
+    const running = runOver(this.#line, talk, { timeoutMs: idleTimeoutMs, signal })
+    running
+      .then(({ ended }) => ended)
+      .then(formatExit, formatForLog)
+      .then(log)
+    const { stdout, cut } = await running
+    const stop = () => cut(this.#line.calledOff('a stream'))
+    signal?.addEventListener('abort', stop, { once: true })
+    if (signal?.aborted) stop()
+    stdout.once('close', () => signal?.removeEventListener('abort', stop))
+    return stdout
+  }
+
+  async connect(
+    port: number,
+    { timeoutMs, loopback = false }: { readonly timeoutMs: number; readonly loopback?: boolean },
+  ): Promise<Duplex> {
+    const address = loopback ? '127.0.0.1' : this.address
+    if (this.#forwards || !this.#relays) {
+      try {
+        return carriedBy(this.#line, await this.#line.forward(address, port, { timeoutMs }))
+      } catch (error) {
+        if (!(error instanceof ForwardingRefused) || !this.#relays) throw error
+        this.#forwards = false
+      }
+    }
+    return this.#relays.connect(this.name, address, port, { timeoutMs })
+  }
+
+  http(request: HttpRequest): Promise<ServiceAnswer> {
+    const { method = 'GET', port, path } = request
+    const purpose = `${method} :${port}${path.replace(/[?#].*/s, '')}`
+    return logged(
+      { kind: 'http', node: this.name, purpose },
+      () => this.#exchange(request),
+      ({ status }) => String(status),
+    )
+  }
+
+  async #exchange(request: HttpRequest): Promise<ServiceAnswer> {
+    const connection = await this.connect(request.port, request)
+    return exchange(
+      { node: this.name, address: this.address },
+      request,
+      connection,
+      carrierOf(connection) ?? this.#line,
+    )
+  }
+
+  async put(
+    path: string,
+    bytes: Uint8Array,
+    { as, mode }: { readonly as: RunAs; readonly mode: number },
+  ): Promise<void> {
+    const args = [dirname(path), basename(path), mode.toString(8).padStart(4, '0'), String(bytes.length)]
+    await outputOf(this, `writing ${path}`, putScript, { as, args, stdin: bytes, timeoutMs: putTimeoutMs })
+  }
+
+  async #collect(script: string, options: RunOptions): Promise<ScriptResult> {
+    const { purpose, as, args = [], stdin, timeoutMs, signal, maxBytes = usualOutput } = options
+    const talk = {
+      purpose,
+      script,
+      as,
+      args,
+      stdin,
+      sudoPassword: this.#sudoPassword,
+      strict: false,
+      idleTimeoutMs: undefined,
+    }
+    const { stdout, ended, cut, onSent } = await runOver(this.#line, talk, { timeoutMs, signal })
+    const deadline = startDeadline(this.#line, timeoutMs, trouble =>
+      cut(trouble ?? this.#line.late('a script', timeoutMs)),
+    )
+    onSent(deadline.moved)
+    const stop = () => cut(this.#line.calledOff('a script'))
+    signal?.addEventListener('abort', stop, { once: true })
+    if (signal?.aborted) stop()
+    try {
+      const chunks: Buffer[] = []
+      let size = 0
+      for await (const chunk of stdout) {
+        chunks.push(chunk)
+        size += chunk.length
+        deadline.moved(chunk.length)
+        if (size > maxBytes)
+          throw new TooMuchOutput(this.name, { what: `a script on ${this.name} printed more than ${maxBytes} bytes` })
+      }
+      return { ...(await ended), stdout: Buffer.concat(chunks).toString('utf8') }
+    } finally {
+      deadline.clear()
+      signal?.removeEventListener('abort', stop)
+    }
+  }
+}

@@ -1,0 +1,97 @@
+// Sends an HTTP request over a connection that was opened for it.
+
+import { request } from 'node:http'
+import type { Duplex } from 'node:stream'
+import { Failed } from '../../base/errors.ts'
+import type { ServiceAnswer } from '../http/service.ts'
+import type { SshConnection } from './connection.ts'
+import { startDeadline } from './deadline.ts'
+import { SshConnectionLost, StrangeAnswer, TimeLimitPassed, TooMuchOutput } from './errors.ts'
+import type { HttpRequest } from './host.ts'
+
+const defaultMaxBytes = 32 * 1024 * 1024
+
+interface Where {
+  readonly node: string
+  readonly address: string
+}
+
+/**
+ * Closes the connection afterwards. @throws TimeLimitPassed, Unreachable, SshConnectionLost,
+ * StrangeAnswer, TooMuchOutput
+ */
+export function exchange(
+  where: Where,
+  asked: HttpRequest,
+  connection: Duplex,
+  line: Pick<SshConnection, 'troubleSince' | 'onDrop'>,
+): Promise<ServiceAnswer> {
+  const { promise, resolve, reject } = Promise.withResolvers<ServiceAnswer>()
+  const maxBytes = asked.maxBytes ?? defaultMaxBytes
+  const what = describe(where, asked)
+  const late = () =>
+    new TimeLimitPassed(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
+  const deadline = startDeadline(line, asked.timeoutMs, trouble => reject(trouble ?? late()))
+  // An answer without a length would seem to end here.
+  const forget = line.onDrop(reject)
+  const broken = (error: Error) => {
+    // Node's HTTP parser uses codes that begin with HPE_; in all other cases the service went away.
+    const Kind = 'code' in error && String(error.code).startsWith('HPE_') ? StrangeAnswer : SshConnectionLost
+    reject(new Kind(where.node, { what: `${what} broke off`, cause: error }))
+  }
+
+  const sent = request({
+    createConnection: () => connection,
+    host: where.address,
+    port: asked.port,
+    method: asked.method ?? 'GET',
+    path: asked.path,
+    headers: {
+      ...asked.headers,
+      connection: 'close',
+      ...(asked.body === undefined ? {} : { 'content-length': Buffer.byteLength(asked.body) }),
+    },
+  })
+  connection.on('error', broken)
+  sent.on('error', broken)
+  sent.on('response', response => {
+    const chunks: Buffer[] = []
+    let size = 0
+    response.on('data', (chunk: Buffer) => {
+      chunks.push(chunk)
+      size += chunk.length
+      deadline.moved(chunk.length)
+      if (size > maxBytes) reject(tooMuch(where.node, what, maxBytes))
+    })
+    response.on('error', broken)
+    response.on('end', () => {
+      if (!response.complete) return broken(new Failed('the body was cut short'))
+      resolve({ status: response.statusCode ?? 0, headers: joined(response.headers), body: Buffer.concat(chunks) })
+    })
+  })
+  sent.end(asked.body)
+  return promise.finally(() => {
+    deadline.clear()
+    forget()
+    sent.destroy()
+    connection.destroy()
+  })
+}
+
+function joined(headers: Readonly<Record<string, string | readonly string[] | undefined>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [
+      name,
+      typeof value === 'string' ? value : (value ?? []).join(', '),
+    ]),
+  )
+}
+
+function tooMuch(node: string, what: string, maxBytes: number): TooMuchOutput {
+  return new TooMuchOutput(node, { what: `${what} answered with more than ${maxBytes} bytes` })
+}
+
+/** Without the query, which may contain credentials. */
+function describe({ node }: Where, { method, port, path }: HttpRequest): string {
+  return `${method ?? 'GET'} ${path.replace(/\?.*/, '')} on port ${port} of ${node}`
+}

@@ -1,0 +1,33 @@
+// Puts a host's new key into known_hosts, in place of its old ones.
+import { appendFile, readFile, realpath, stat } from 'node:fs/promises'
+import { Failed } from '../../base/errors.ts'
+import { writeWhole } from '../../base/files/whole-file.ts'
+import type { KeyToTrust } from './errors.ts'
+import { expandTilde } from './identities.ts'
+import { keysFor, knownHostsLine, knownHostsName, parseKnownHosts } from './known-hosts.ts'
+
+/** The old keys go first: cut short, the host is unknown. Other hosts on their lines keep them. @throws Failed */
+export async function replaceHostKey({ host, port, key, file, oldIn }: KeyToTrust): Promise<void> {
+  const [name, fresh] = [knownHostsName(host, port), knownHostsLine(host, port, key)]
+  const without = (line: string, path: string): readonly string[] => {
+    const [old] = keysFor(parseKnownHosts(line, path), host, port)
+    if (old?.marker !== 'none') return [line]
+    const names = old.hosts.split(',')
+    const others = names.filter(each => each.toLowerCase() !== name && !each.startsWith('|'))
+    if (others.length === 0) return []
+    // A pattern stays for the other hosts.
+    const rest = others.some(each => /[*?]/.test(each)) ? [...others, `!${name}`] : others
+    return [line.replace(old.hosts, () => rest.join(','))]
+  }
+  try {
+    for (const each of oldIn) {
+      const path = await realpath(expandTilde(each))
+      const lines = (await readFile(path, 'utf8')).split('\n')
+      await writeWhole(path, lines.flatMap(line => without(line, path)).join('\n'), (await stat(path)).mode & 0o777)
+    }
+    const before = await readFile(expandTilde(file), 'utf8').catch(() => '')
+    await appendFile(expandTilde(file), /(^|\n)$/.test(before) ? fresh : `\n${fresh}`, { mode: 0o600, flush: true })
+  } catch (cause) {
+    throw new Failed(`the key can't be saved in ${file}`, { cause })
+  }
+}

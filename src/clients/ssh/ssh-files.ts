@@ -1,0 +1,56 @@
+// Reads the files of SSH only once, however many nodes there are.
+import { globSync, readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { ifThere } from '../../base/errors.ts'
+import { readSmallFile } from '../../base/files/small-file.ts'
+import { expandTilde, type Identity, readIdentity } from './identities.ts'
+import { type KnownKey, parseKnownHosts } from './known-hosts.ts'
+
+/** Failed reads are tried again. */
+export interface SshFiles {
+  /** Empty if the file does not exist. */
+  text(path: string): Promise<string>
+  knownKeys(file: string): Promise<readonly KnownKey[]>
+  identity(file: string): Promise<Identity>
+  /** In order. */
+  matching(pattern: string): readonly { readonly path: string; readonly text: string }[]
+}
+
+export function sshFiles(): SshFiles {
+  const included = new Map<string, readonly { readonly path: string; readonly text: string }[]>()
+  return {
+    text: once(readIfThere),
+    knownKeys: once(async file => parseKnownHosts(await readIfThere(expandTilde(file)), file)),
+    identity: once(readIdentity),
+    matching(pattern) {
+      const known = included.get(pattern)
+      if (known) return known
+      const files = globSync(pattern).sort()
+      const found = files.map(path => ({ path, text: readFileSync(path, 'utf8') }))
+      included.set(pattern, found)
+      return found
+    },
+  }
+}
+
+function once<T>(read: (path: string) => Promise<T>): (path: string) => Promise<T> {
+  const kept = new Map<string, Promise<T>>()
+  return path => {
+    const known = kept.get(path)
+    if (known) return known
+    const reading = read(path)
+    kept.set(path, reading)
+    reading.catch(() => kept.delete(path))
+    return reading
+  }
+}
+
+/** Enough for the known_hosts of a hundred thousand hosts. */
+const largestFile = 64 * 1024 * 1024
+
+/**
+ * Empty if the file does not exist. Any other error is thrown: a half-read file could hide a
+ * @revoked line.
+ */
+const readIfThere = async (path: string): Promise<string> =>
+  (await ifThere(readSmallFile(path.replaceAll('%d', homedir()), largestFile))) ?? ''

@@ -1,0 +1,57 @@
+// Names the folder and the unit of a step on its node.
+import { Failed } from '../../base/errors.ts'
+import { nodeBase } from '../../base/node-base.ts'
+
+export interface StepName {
+  readonly run: string
+  /** The plan's part id, for example `masters/m2/upgrade`. */
+  readonly part: string
+  /** `nodeBase` by default. */
+  readonly base?: string
+}
+
+export { nodeBase }
+
+/** systemd's limit for unit names (systemd.unit(5)). */
+const longestName = 255
+
+/**
+ * Keeps letters, digits, `.` and `-`. Other bytes, and a leading `.`, become `_` and two hex
+ * digits.
+ */
+export function escapeName(name: string): string {
+  const escaped = [...Buffer.from(name)].map((byte, at) => {
+    const char = String.fromCharCode(byte)
+    return /[A-Za-z0-9-]/.test(char) || (char === '.' && at > 0) ? char : `_${byte.toString(16).padStart(2, '0')}`
+  })
+  return escaped.join('')
+}
+
+/** @throws Error if `escapeName` can't have made it */
+export function unescapeName(escaped: string): string {
+  const bytes = Buffer.from(
+    escaped.replaceAll(/_([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
+    'latin1',
+  )
+  const name = bytes.toString('utf8')
+  if (escapeName(name) !== escaped) throw new Failed(`'${escaped}' is no escaped name`)
+  return name
+}
+
+/** @throws RangeError for an empty name, or one too long for a unit */
+export function stepPaths({ run, part, base = nodeBase }: StepName): {
+  readonly base: string
+  readonly runFolder: string
+  readonly folder: string
+  readonly unit: string
+} {
+  const [runName, partName] = [escapeName(run), escapeName(part)]
+  const unit = `dcosctl-${runName}-${partName}`
+  if (!run || !part) throw new RangeError('a step needs a run and a part')
+  if (unit.length + '.service'.length > longestName)
+    throw new RangeError(`'${part}' of run ${run} is too long for a unit name`)
+  return { base, runFolder: `${base}/${runName}`, folder: `${base}/${runName}/${partName}`, unit }
+}
+
+/** Each try has its own name on the node, so that nobody reads the result of an earlier one. */
+export const partOfTry = (part: string, attempt: number): string => (attempt === 1 ? part : `${part}/try-${attempt}`)

@@ -1,0 +1,267 @@
+// A ZooKeeper client that sends hundreds of requests at once.
+// A lost connection is final: start again with a new client. The lock uses `session/` instead,
+// where safety matters more than speed.
+
+import type { Duplex } from 'node:stream'
+import { logOperation } from '../../../base/debug-log.ts'
+import { because, Failed } from '../../../base/errors.ts'
+import type { Secret } from '../../../base/secret.ts'
+import { withTimeLimit } from '../../../base/time-limit.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { JuteReader } from '../../../formats/zookeeper/jute.ts'
+import { AuthFailed, ConnectionLost, code, errorOf, NoServer } from '../session/errors.ts'
+import { Frames, isHandshakeAnswer, NotZooKeeper } from '../session/frames.ts'
+import { dialServer, formatLoss, logFailedAttempt, type Server } from '../session/search.ts'
+import { FrameWriter } from './frame-writer.ts'
+import { op, xidOf } from './protocol.ts'
+import { Window } from './window.ts'
+
+export interface BatchClientOptions {
+  /** Tried in this order. */
+  readonly dial: readonly Server[]
+  /** Milliseconds: the session's time-out, and the longest silence. */
+  readonly timeoutMs: number
+  /** `user:password` of the digest scheme. */
+  readonly auth?: Secret
+}
+
+/**
+ * If `error` is 0, `body` is the answer, valid until the call returns. `zxid`: the state that was
+ * answered from.
+ */
+export type Reply = (error: number, body: JuteReader, zxid: bigint) => void
+
+interface Asked {
+  readonly xid: number
+  readonly sentAt: number
+  readonly reply: Reply
+}
+
+const nothing = new JuteReader(Buffer.alloc(0))
+/** Requests are sent together, in bytes. */
+const sendAt = 64 * 1024
+
+/** @throws NoServer, AuthFailed */
+export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchClientOptions): Promise<BatchClient> {
+  const failures: string[] = []
+  for (const server of servers) {
+    const startedAt = performance.now()
+    let pipe: BatchClient | undefined
+    try {
+      pipe = new BatchClient(await dialServer(server, timeoutMs / 3), server.name, timeoutMs, auth)
+      const late = () => new Failed(`no answer to the handshake within ${Math.round(timeoutMs / 3)} ms`)
+      await withTimeLimit(timeoutMs / 3, pipe.opened, late)
+      return pipe
+    } catch (thrown) {
+      pipe?.drop(because(thrown))
+      logFailedAttempt(server, 'opening a batch', startedAt, thrown)
+      if (thrown instanceof AuthFailed) throw thrown
+      failures.push(`${server.name}: ${because(thrown)}`)
+    }
+  }
+  throw new NoServer(`No ZooKeeper server answered (${failures.join('; ')})`)
+}
+
+export class BatchClient {
+  readonly to: string
+  readonly window = new Window()
+  /** Resolves once the session is open and the user accepted. Use `openBatchClient`. */
+  readonly opened: Promise<void>
+  #whenHeard: () => void = () => {}
+  readonly #line: Duplex
+  readonly #out = new FrameWriter()
+  readonly #asked: (Asked | undefined)[] = []
+  readonly #ticker: NodeJS.Timeout
+  readonly #opening = Promise.withResolvers<void>()
+  readonly #auth: boolean
+  #answered = 0
+  #xid = 0
+  readonly #frames = new Frames()
+  #granted = false
+  #timeoutMs: number
+  #heardAt = performance.now()
+  #sentAt = performance.now()
+  #willSend = false
+  readonly #openedAt = performance.now()
+  #isClosing = false
+  /** The last transaction that the server had applied when it answered last. */
+  zxid = 0n
+  /** Why it ended; undefined while it is open. */
+  why: string | undefined
+
+  constructor(line: Duplex, to: string, timeoutMs: number, auth: Secret | undefined) {
+    this.#line = line
+    this.to = to
+    this.#timeoutMs = timeoutMs
+    this.#auth = auth !== undefined
+    this.opened = this.#opening.promise
+    this.opened.catch(() => {}) // `openBatchClient` may no longer wait for it
+    line.on('data', (piece: Buffer) => this.#hear(piece))
+    line.on('error', error => this.drop(because(error)))
+    line.on('end', () => this.drop('closed by the server'))
+    line.on('close', () => this.drop('closed'))
+    this.#ticker = setInterval(() => this.#look(), Math.max(50, timeoutMs / 12))
+    this.#ticker.unref()
+    this.#out.begin().int(0).long(0n).int(timeoutMs).long(0n).buffer(Buffer.alloc(16)).boolean(false).end()
+    if (auth) {
+      this.#out.begin().int(xidOf.auth).int(op.auth).int(0).string('digest').buffer(Buffer.from(auth.reveal())).end()
+    }
+    this.send()
+  }
+
+  /** How many more requests can be sent now. */
+  get room(): number {
+    return this.window.size - this.outstanding
+  }
+
+  get outstanding(): number {
+    return this.#asked.length - this.#answered
+  }
+
+  /** Calls `reply` once, with `connectionLoss` if the connection was lost. */
+  ask(type: number, body: (to: FrameWriter) => void, reply: Reply): void {
+    if (this.why !== undefined) {
+      reply(code.connectionLoss, nothing, 0n)
+      return
+    }
+    this.#xid = (this.#xid % 0x7fff_ffff) + 1
+    this.#asked.push({ xid: this.#xid, sentAt: performance.now(), reply })
+    body(this.#out.begin().int(this.#xid).int(type))
+    this.#out.end()
+    if (this.#out.waiting >= sendAt) this.send()
+    if (this.#willSend || this.#out.waiting === 0) return
+    this.#willSend = true
+    // One write costs as much as ten requests, so requests of one turn are sent together.
+    setImmediate(() => {
+      this.#willSend = false
+      this.send()
+    })
+  }
+
+  /** Like `ask`, for requests that contain only a path, and a `watch` flag if they have one. */
+  askPath(type: number, path: ByteString, reply: Reply): void {
+    const hasFlag = type === op.getData || type === op.exists || type === op.getChildren2
+    this.ask(type, to => (hasFlag ? to.string(path).boolean(false) : to.string(path)), reply)
+  }
+
+  /** Returns a copy of the answer's body. @throws ZooKeeperError */
+  call(type: number, what: string, body: (to: FrameWriter) => void): Promise<JuteReader> {
+    return new Promise((resolve, reject) => {
+      this.ask(type, body, (error, from) => {
+        if (error !== 0) return reject(errorOf(error, what, this.why ?? ''))
+        resolve(new JuteReader(Buffer.from(from.bytes.subarray(from.at, from.end))))
+      })
+    })
+  }
+
+  /** Later reads see everything that was committed before. Uses no zxid. */
+  async sync(): Promise<void> {
+    await this.call(op.sync, 'sync', to => to.string('/'))
+  }
+
+  send(): void {
+    if (this.#out.waiting === 0 || this.why !== undefined) return
+    this.#sentAt = performance.now()
+    this.#line.write(this.#out.take())
+  }
+
+  async close(): Promise<void> {
+    this.#isClosing = true
+    if (this.why === undefined) {
+      const late = () => new Failed('no answer to the end of the session')
+      const closed = this.call(op.closeSession, 'close', () => {})
+      // Without an answer, the servers will expire it.
+      await withTimeLimit(this.#timeoutMs / 6, closed, late).catch(() => {})
+    }
+    this.drop('closed here')
+  }
+
+  /** Every unanswered request ends with `connectionLoss`. */
+  drop(why: string): void {
+    if (this.why !== undefined) return
+    this.why = why
+    const result = this.#isClosing ? 'closed' : formatLoss(why)
+    if (this.#granted)
+      logOperation({ kind: 'zk', node: this.to, purpose: `batch of ${this.#xid} requests` }, this.#openedAt, result)
+    clearInterval(this.#ticker)
+    this.#line.destroy()
+    this.#opening.reject(new ConnectionLost(`the connection was lost (${why})`, false))
+    for (const asked of this.#asked.slice(this.#answered)) asked?.reply(code.connectionLoss, nothing, 0n)
+  }
+
+  #hear(piece: Buffer): void {
+    if (this.why !== undefined) return
+    const now = performance.now()
+    this.#heardAt = now
+    try {
+      for (const frame of this.#frames.push(piece)) {
+        if (this.#granted) this.#answer(frame, now)
+        else this.#grant(frame)
+        if (this.why !== undefined) return
+      }
+    } catch (thrown) {
+      this.drop(`an answer could not be read: ${because(thrown)}`)
+    }
+    if (this.why === undefined) this.#whenHeard()
+  }
+
+  /**
+   * Calls `askMore` now and after each piece of answers, until `done` settles. @throws what `done`
+   * rejects with
+   */
+  async askWhileHearing(askMore: () => void, done: Promise<void>): Promise<void> {
+    this.#whenHeard = askMore
+    try {
+      askMore()
+      await done
+    } finally {
+      this.#whenHeard = () => {}
+    }
+  }
+
+  #grant(frame: Buffer): void {
+    if (!isHandshakeAnswer(frame)) throw new NotZooKeeper('it did not answer the handshake as ZooKeeper does')
+    const granted = frame.readInt32BE(8)
+    if (granted <= 0) throw new NotZooKeeper('it granted no session')
+    this.#timeoutMs = granted
+    this.#granted = true
+    if (!this.#auth) this.#opening.resolve()
+  }
+
+  /** xid, zxid and error follow the frame's length. */
+  #answer(frame: Buffer, now: number): void {
+    const xid = frame.readInt32BE(4)
+    const zxid = frame.readBigInt64BE(8)
+    const error = frame.readInt32BE(16)
+    if (xid === xidOf.ping || xid === xidOf.watch) return
+    if (zxid > 0n) this.zxid = zxid
+    if (xid === xidOf.auth) {
+      if (error !== 0) {
+        this.#opening.reject(new AuthFailed('ZooKeeper did not accept the user and password'))
+        this.drop('authentication failed')
+      } else this.#opening.resolve()
+      return
+    }
+    const asked = this.#asked[this.#answered]
+    if (asked?.xid !== xid) throw new NotZooKeeper(`an answer to request ${xid}, wanted ${asked?.xid ?? 'none'}`)
+    this.#asked[this.#answered++] = undefined
+    if (this.#answered > 4096 && this.#answered * 2 > this.#asked.length) {
+      this.#asked.splice(0, this.#answered)
+      this.#answered = 0
+    }
+    this.window.answered(now - asked.sentAt, now)
+    asked.reply(error, new JuteReader(frame, 20), zxid)
+  }
+
+  /** Keeps a quiet connection alive, and drops a silent one. */
+  #look(): void {
+    const now = performance.now()
+    const oldest = this.#asked[this.#answered]
+    if (oldest && now - Math.max(this.#heardAt, oldest.sentAt) > (this.#timeoutMs * 2) / 3) {
+      this.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
+    } else if (now - this.#sentAt > this.#timeoutMs / 3) {
+      this.#out.begin().int(xidOf.ping).int(op.ping).end()
+      this.send()
+    }
+  }
+}

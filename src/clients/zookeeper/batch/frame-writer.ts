@@ -1,0 +1,78 @@
+// Writes requests of ZooKeeper's protocol into one buffer.
+
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+
+const firstBytes = 64 * 1024
+
+export class FrameWriter {
+  #bytes = Buffer.allocUnsafe(firstBytes)
+  #at = 0
+  #began = 0
+
+  get waiting(): number {
+    return this.#at
+  }
+
+  begin(): this {
+    this.#began = this.#at
+    return this.int(0)
+  }
+
+  end(): void {
+    this.#bytes.writeInt32BE(this.#at - this.#began - 4, this.#began)
+  }
+
+  /** Returns what was written, and starts again with new memory. */
+  take(): Buffer {
+    const taken = this.#bytes.subarray(0, this.#at)
+    const left = this.#bytes.subarray(this.#at)
+    this.#bytes = left.length < 4096 ? Buffer.allocUnsafe(firstBytes) : left
+    this.#at = 0
+    return taken
+  }
+
+  int(value: number): this {
+    this.#room(4)
+    this.#bytes.writeInt32BE(value, this.#at)
+    this.#at += 4
+    return this
+  }
+
+  long(value: bigint): this {
+    this.#room(8)
+    this.#bytes.writeBigInt64BE(BigInt.asIntN(64, value), this.#at)
+    this.#at += 8
+    return this
+  }
+
+  boolean(value: boolean): this {
+    this.#room(1)
+    this.#bytes[this.#at++] = value ? 1 : 0
+    return this
+  }
+
+  string(value: ByteString): this {
+    this.#room(4 + value.length)
+    this.#bytes.writeInt32BE(value.length, this.#at)
+    this.#bytes.write(value, this.#at + 4, 'latin1')
+    this.#at += 4 + value.length
+    return this
+  }
+
+  /** Null and empty are different values. */
+  buffer(value: Uint8Array | null): this {
+    if (value === null) return this.int(-1)
+    this.#room(4 + value.length)
+    this.#bytes.writeInt32BE(value.length, this.#at)
+    this.#bytes.set(value, this.#at + 4)
+    this.#at += 4 + value.length
+    return this
+  }
+
+  #room(more: number): void {
+    if (this.#at + more <= this.#bytes.length) return
+    const larger = Buffer.allocUnsafe(Math.max(this.#bytes.length * 2, this.#at + more, firstBytes))
+    this.#bytes.copy(larger, 0, 0, this.#at)
+    this.#bytes = larger
+  }
+}

@@ -1,0 +1,53 @@
+// Constants and types of ZooKeeper's protocol.
+// Source: apache/zookeeper `zookeeper.jute`, `ZooDefs.java`.
+import type { Acl } from '../../../formats/zookeeper/acl.ts'
+import type { ByteString, JuteReader } from '../../../formats/zookeeper/jute.ts'
+import type { FrameWriter } from './frame-writer.ts'
+
+export const op = {
+  create: 1,
+  delete: 2,
+  exists: 3,
+  getData: 4,
+  setData: 5,
+  getAcl: 6,
+  setAcl: 7,
+  sync: 9,
+  ping: 11,
+  getChildren2: 12,
+  check: 13,
+  multi: 14,
+  createContainer: 19,
+  auth: 100,
+  closeSession: -11,
+} as const
+
+/** Reserved xids. */
+export const xidOf = { watch: -1, ping: -2, auth: -4 } as const
+
+export const readAcl = (from: JuteReader): readonly Acl[] => from.acls() ?? []
+
+export function writeAcl(to: FrameWriter, acl: readonly Acl[]): FrameWriter {
+  to.int(acl.length)
+  for (const { perms, scheme, id } of acl) to.int(perms).string(scheme).string(id)
+  return to
+}
+
+export const readNames = (from: JuteReader): readonly ByteString[] => from.vector(() => from.string()) ?? []
+
+/**
+ * The first change that failed; undefined if none did. In a MultiResponse the others have the code
+ * 0 or -2.
+ */
+export function firstRefused(from: JuteReader): { readonly index: number; readonly code: number } | undefined {
+  for (let index = 0; ; index++) {
+    const type = from.int()
+    const done = from.boolean()
+    const error = from.int()
+    if (done || type !== -1) return undefined
+    const code = from.int()
+    if (code !== 0 && code !== runtimeInconsistency) return { index, code: code || error }
+  }
+}
+
+const runtimeInconsistency = -2

@@ -1,0 +1,316 @@
+// Keeps a ZooKeeper session connected, and reports its state.
+
+import { logOperation } from '../../../base/debug-log.ts'
+import { because, Failed } from '../../../base/errors.ts'
+import type { Secret } from '../../../base/secret.ts'
+import { withTimeLimit } from '../../../base/time-limit.ts'
+import type { SessionClock } from './clock.ts'
+import { AuthFailed, ConnectionLost, code, errorOf, NoServer, SessionExpired, type ZooKeeperError } from './errors.ts'
+import { afterAnswer, afterHandshake, aliveUntil, type Lease } from './lease.ts'
+import { type Credentials, LineClient } from './line-client.ts'
+import { ping, type Request } from './request.ts'
+import { Candidates, dialServer, formatLoss, logFailedAttempt, type Server } from './search.ts'
+
+export type SessionState =
+  | { readonly is: 'connected'; readonly to: string }
+  /** No server can be reached; the session may still exist. We keep trying. */
+  | { readonly is: 'suspended' }
+  /** A server said so. Final. */
+  | { readonly is: 'expired' }
+  | { readonly is: 'closed' }
+
+export interface SessionOptions {
+  /** Tried in this order. */
+  readonly dial: readonly Server[]
+  /** Silence after which the servers end the session. They limit it to 2 to 20 of their ticks. */
+  readonly timeoutMs: number
+  /** Resume this session instead of opening one. */
+  readonly resume?: Credentials
+  /** `user:password` of the digest scheme. */
+  readonly auth?: Secret
+  readonly clock: SessionClock
+}
+
+/** A request without an answer yet, even if nobody waits for it any more. */
+interface Asked {
+  readonly sentAt: number
+  /** The client forgets a request if it could not read its answer, so we remember it. */
+  fail(answer: { readonly code: number }): void
+}
+
+/**
+ * As parts of the session time-out: ping after a third without requests, and drop the connection
+ * after another third without an answer.
+ */
+const askAfter = 1 / 3
+const silence = 1 / 3
+/** Time for one server, so that a frozen one leaves time for the others. */
+const handshake = 1 / 6
+/** In ms, between two rounds through all servers. */
+const reconnectDelayMs = 100
+
+export class Connection {
+  readonly lines: LineClient
+  readonly clock: SessionClock
+  readonly #candidates: Candidates
+  readonly #listeners = new Set<(state: SessionState) => void>()
+  readonly #asked = new Set<Asked>()
+  readonly #ticker: NodeJS.Timeout
+  #state: SessionState = { is: 'suspended' }
+  #proof: Lease
+  #timeoutMs: number
+  #heardAt: number
+  #chunksHeard = 0
+  #sentAt: number
+  #searching = false
+  #isClosing = false
+  #connectedAt = 0
+  #requests = 0
+  /** Ends the current handshake. */
+  #shaking:
+    | { readonly server: Server; readonly sentAt: number; readonly over: (why: string | undefined) => void }
+    | undefined
+  #to: Server | undefined
+  #end: ZooKeeperError | undefined
+  readonly #changed = new Set<() => void>()
+
+  constructor(options: SessionOptions) {
+    const now = options.clock.monotonic()
+    this.clock = options.clock
+    this.#timeoutMs = options.timeoutMs
+    this.#candidates = new Candidates(options.dial)
+    this.#proof = afterHandshake(undefined, now)
+    this.#heardAt = now
+    this.#sentAt = now
+    this.lines = new LineClient(options.timeoutMs, options.resume, {
+      granted: timeoutMs => this.#granted(timeoutMs),
+      expired: () => this.end({ is: 'expired' }, new SessionExpired('The ZooKeeper session has expired')),
+      authFailed: () => this.end({ is: 'closed' }, new AuthFailed('ZooKeeper did not accept the user and password')),
+      heard: () => {
+        this.#heardAt = this.clock.monotonic()
+        this.#chunksHeard += 1
+        this.#wake()
+      },
+      gone: why => this.#gone(why),
+    })
+    if (options.auth) this.lines.client.addAuthInfo('digest', Buffer.from(options.auth.reveal()))
+    this.#ticker = setInterval(() => this.#look(), Math.min(1000, Math.max(20, options.timeoutMs / 30)))
+    this.#ticker.unref()
+    void this.#search()
+  }
+
+  get state(): SessionState {
+    return this.#state
+  }
+
+  get timeoutMs(): number {
+    return this.#timeoutMs
+  }
+
+  /**
+   * From this time on the servers may have expired the session. Only committed changes extend it.
+   */
+  get aliveUntil(): number {
+    return aliveUntil(this.#proof, this.#timeoutMs)
+  }
+
+  /** Returns a function that unsubscribes. */
+  listen(listener: (state: SessionState) => void): () => void {
+    this.#listeners.add(listener)
+    return () => void this.#listeners.delete(listener)
+  }
+
+  /**
+   * Resolves once the session is open. @throws the reason why it ended, or NoServer after the time
+   * limit
+   */
+  async connected(milliseconds: number): Promise<void> {
+    await this.#until(() => this.#state.is === 'connected', milliseconds)
+    if (this.#end) throw this.#end
+    if (this.#state.is !== 'connected')
+      throw new NoServer(`No ZooKeeper server answered (${this.#candidates.account || 'none tried'})`)
+  }
+
+  /**
+   * Waits for a connection first. @throws ConnectionLost, which tells whether the request was sent
+   */
+  async ask<T>(request: Request<T>, milliseconds: number): Promise<T> {
+    const { what, commits } = request
+    const until = this.clock.monotonic() + milliseconds
+    try {
+      await this.connected(milliseconds)
+    } catch (thrown) {
+      if (!(thrown instanceof NoServer)) throw thrown
+      throw new ConnectionLost(`${what}: not connected, nothing was sent`, false, thrown)
+    }
+    const sentAt = this.clock.monotonic()
+    const { promise, resolve, reject } = Promise.withResolvers<T>()
+    const settled = () => {
+      this.#asked.delete(asked)
+      this.#wake()
+    }
+    const asked: Asked = {
+      sentAt,
+      fail: answer => {
+        settled()
+        reject(this.#end ?? errorOf(answer.code, what, this.lines.why))
+      },
+    }
+    this.#asked.add(asked)
+    this.#requests += 1
+    this.#sentAt = sentAt
+    try {
+      request.send(this.lines.client, {
+        done: value => {
+          settled()
+          const answeredAt = this.clock.monotonic()
+          this.#proof = afterAnswer(this.#proof, { sentAt, answeredAt, committed: commits }, this.#timeoutMs)
+          resolve(value)
+        },
+        failed: asked.fail,
+      })
+    } catch (thrown) {
+      settled()
+      throw thrown
+    }
+    return withTimeLimit(
+      until - sentAt,
+      promise,
+      () => new ConnectionLost(`${what}: no answer within ${milliseconds} ms`, true),
+    )
+  }
+
+  /** Waits for the server to confirm it. No requests are possible afterwards. */
+  async closeSession(milliseconds: number): Promise<void> {
+    const until = this.clock.monotonic() + milliseconds
+    await this.#until(() => this.#asked.size === 0 || this.#state.is !== 'connected', milliseconds)
+    if (this.#state.is !== 'connected' || this.#asked.size > 0) return
+    const before = this.#chunksHeard
+    this.#isClosing = true
+    this.lines.client.close()
+    const isOver = () => this.#chunksHeard > before || this.#state.is !== 'connected'
+    await this.#until(isOver, until - this.clock.monotonic())
+  }
+
+  /** Final. Only the first call counts. */
+  end(state: SessionState & { is: 'expired' | 'closed' }, why: ZooKeeperError): void {
+    if (this.#end) return
+    this.#end = why
+    this.#logDisconnect(state.is)
+    clearInterval(this.#ticker)
+    this.lines.drop(why.message)
+    this.#shaking?.over(why.message)
+    this.#become(state)
+  }
+
+  #become(state: SessionState): void {
+    this.#state = state
+    this.#wake()
+    for (const listener of this.#listeners) listener(state)
+  }
+
+  #wake(): void {
+    for (const wake of this.#changed) wake()
+  }
+
+  async #until(condition: () => boolean, milliseconds: number): Promise<void> {
+    if (condition() || this.#end) return
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const wake = () => (condition() || this.#end) && resolve()
+    this.#changed.add(wake)
+    const timer = setTimeout(resolve, Math.max(0, milliseconds))
+    await promise
+    clearTimeout(timer)
+    this.#changed.delete(wake)
+  }
+
+  async #search(): Promise<void> {
+    if (this.#searching) return
+    this.#searching = true
+    while (!this.#end && this.#state.is !== 'connected') {
+      const server = this.#candidates.first
+      const startedAt = performance.now()
+      const failure = await this.#try(server).then(
+        why => (why === undefined ? why : new Failed(why)),
+        (error: unknown) => error,
+      )
+      if (failure === undefined) {
+        logOperation({ kind: 'zk', node: server.name, purpose: 'opening a session' }, startedAt, 'ok')
+        continue
+      }
+      // Servers that are down are tried ten times a second.
+      const isNews = this.#candidates.putLast(server, because(failure))
+      if (isNews && !this.#end) logFailedAttempt(server, 'opening a session', startedAt, failure)
+      if (this.#candidates.exhausted) await this.#until(() => false, reconnectDelayMs)
+    }
+    this.#searching = false
+  }
+
+  /** Undefined once the session is open, otherwise why it failed. */
+  async #try(server: Server): Promise<string | undefined> {
+    const milliseconds = this.#timeoutMs * handshake
+    const until = this.clock.monotonic() + milliseconds
+    const line = await dialServer(server, milliseconds)
+    if (this.#end) {
+      line.destroy()
+      return 'closed here'
+    }
+    const { promise, resolve } = Promise.withResolvers<string | undefined>()
+    const sentAt = this.clock.monotonic()
+    this.#shaking = { server, sentAt, over: resolve }
+    this.lines.attach(line)
+    const late = () => new Failed(`no answer to the handshake within ${Math.round(milliseconds)} ms`)
+    try {
+      return await withTimeLimit(until - sentAt, promise, late)
+    } catch (thrown) {
+      this.lines.drop(because(thrown))
+      throw thrown
+    } finally {
+      this.#shaking = undefined
+    }
+  }
+
+  #granted(timeoutMs: number): void {
+    const shaking = this.#shaking
+    if (!shaking) return
+    this.#timeoutMs = timeoutMs
+    this.#proof = afterHandshake(this.#proof, shaking.sentAt)
+    this.#sentAt = this.clock.monotonic()
+    this.#to = shaking.server
+    this.#connectedAt = performance.now()
+    this.#requests = 0
+    this.#candidates.granted()
+    this.#become({ is: 'connected', to: shaking.server.name })
+    shaking.over(undefined)
+  }
+
+  #gone(why: string): void {
+    for (const asked of [...this.#asked]) asked.fail({ code: code.connectionLoss })
+    this.#shaking?.over(why)
+    if (this.#end || this.#state.is !== 'connected') return
+    this.#logDisconnect(this.#isClosing ? 'closed' : formatLoss(why))
+    if (this.#to) this.#candidates.putLast(this.#to, why)
+    this.#become({ is: 'suspended' })
+    void this.#search()
+  }
+
+  #logDisconnect(result: string): void {
+    if (this.#state.is !== 'connected') return
+    const purpose = `session with ${this.#requests} requests`
+    logOperation({ kind: 'zk', node: this.#state.to, purpose }, this.#connectedAt, result)
+  }
+
+  /** Pings a quiet connection, and drops a dead one. */
+  #look(): void {
+    if (this.#state.is !== 'connected') return
+    const now = this.clock.monotonic()
+    const [oldest] = this.#asked
+    const quiet = now - Math.max(this.#heardAt, oldest?.sentAt ?? now)
+    if (oldest && quiet > this.#timeoutMs * silence) {
+      this.lines.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
+    } else if (!oldest && now - this.#sentAt > this.#timeoutMs * askAfter) {
+      // `gone` reports a lost connection; nobody waits for the ping itself.
+      this.ask(ping, this.#timeoutMs).catch(() => {})
+    }
+  }
+}

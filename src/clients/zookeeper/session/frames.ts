@@ -1,0 +1,61 @@
+// Splits the bytes of a ZooKeeper connection into frames.
+import { Failed } from '../../../base/errors.ts'
+
+/**
+ * Servers limit requests to jute.maxbuffer (usually 1 MiB), but lists of children may be longer.
+ */
+export const longestFrame = 64 * 1024 * 1024
+
+export class NotZooKeeper extends Failed {
+  override readonly name = 'NotZooKeeper'
+}
+
+/** Frames include their length. @throws NotZooKeeper for an impossible length */
+export class Frames {
+  #chunks: Buffer[] = []
+  #length = 0
+
+  push(chunk: Buffer): Buffer[] {
+    this.#chunks.push(chunk)
+    this.#length += chunk.length
+    const frames: Buffer[] = []
+    for (let wanted = this.#wanted(); wanted !== undefined && this.#length >= wanted; wanted = this.#wanted()) {
+      const all = this.#joined()
+      frames.push(all.subarray(0, wanted))
+      this.#chunks = [all.subarray(wanted)]
+      this.#length -= wanted
+    }
+    return frames
+  }
+
+  /** Length of the next frame, once it is known. */
+  #wanted(): number | undefined {
+    if (this.#length < 4) return undefined
+    const first = this.#chunks[0]
+    const head = first !== undefined && first.length >= 4 ? first : this.#joined()
+    const length = head.readInt32BE(0)
+    if (length < 0 || length > longestFrame) {
+      const start = head.subarray(0, 16).toString('latin1')
+      throw new NotZooKeeper(
+        `it answered ${JSON.stringify(start)}, which is not ZooKeeper's protocol (or an answer over 64 MiB)`,
+      )
+    }
+    return length + 4
+  }
+
+  #joined(): Buffer {
+    const [first] = this.#chunks
+    if (this.#chunks.length === 1 && first !== undefined) return first
+    const all = Buffer.concat(this.#chunks, this.#length)
+    this.#chunks = [all]
+    return all
+  }
+}
+
+/**
+ * ConnectResponse of apache/zookeeper `zookeeper.jute`: int protocolVersion = 0, int timeOut, long
+ * sessionId, buffer passwd of 16 bytes, and since 3.4 boolean readOnly.
+ */
+export function isHandshakeAnswer(frame: Buffer): boolean {
+  return (frame.length === 40 || frame.length === 41) && frame.readInt32BE(4) === 0 && frame.readInt32BE(20) === 16
+}

@@ -1,0 +1,131 @@
+// Runs node-zookeeper-client over our own connections.
+// Its own connections have no time limit for a handshake, don't notice silence, and send requests
+// late, which is not safe for a lock. A local relay would let any local user speak to ZooKeeper.
+import type { Duplex } from 'node:stream'
+import { type Client, createClient, State } from 'node-zookeeper-client'
+import { because } from '../../../base/errors.ts'
+import { code } from './errors.ts'
+import { Frames, isHandshakeAnswer, NotZooKeeper } from './frames.ts'
+
+/**
+ * Whoever has these can resume the session and own its ephemeral znodes. Keep them in a file with
+ * mode 0600.
+ */
+export interface Credentials {
+  /** 16 hex digits. */
+  readonly id: string
+  /** 32 hex digits. */
+  readonly password: string
+  /**
+   * 16 hex digits. Servers that are behind this zxid refuse the session, so that nothing older is
+   * read.
+   */
+  readonly lastZxid: string
+}
+
+export interface LineEvents {
+  granted(timeoutMs: number): void
+  expired(): void
+  authFailed(): void
+  heard(): void
+  /** The connection is destroyed, and every request on it failed. */
+  gone(why: string): void
+}
+
+/** `ConnectionManager.STATES.CONNECTING`: the next frame is the answer to a handshake. */
+const connecting = 1
+
+export class LineClient {
+  readonly client: Client
+  #line: Duplex | undefined
+  #why = 'not connected yet'
+  readonly #events: LineEvents
+
+  constructor(timeoutMs: number, resume: Credentials | undefined, events: LineEvents) {
+    this.#events = events
+    this.client = createClient('dialled-by-us', {
+      sessionTimeout: timeoutMs,
+      retries: 0,
+      ...(resume && {
+        sessionId: Buffer.from(resume.id, 'hex'),
+        sessionPassword: Buffer.from(resume.password, 'hex'),
+      }),
+    })
+    const { connectionManager } = this.client
+    connectionManager.connect = () => {}
+    if (resume) connectionManager.zxid = Buffer.from(resume.lastZxid, 'hex')
+    this.client.on('state', state => {
+      if (state.code === State.SYNC_CONNECTED.code) events.granted(this.client.getSessionTimeout())
+      if (state.code === State.EXPIRED.code) events.expired()
+      if (state.code === State.AUTH_FAILED.code) events.authFailed()
+    })
+  }
+
+  /** Why the last connection ended. */
+  get why(): string {
+    return this.#why
+  }
+
+  get credentials(): Credentials {
+    return {
+      id: this.client.getSessionId().toString('hex'),
+      password: this.client.getSessionPassword().toString('hex'),
+      lastZxid: this.client.connectionManager.zxid.toString('hex'),
+    }
+  }
+
+  /**
+   * Sends the handshake over a new connection. `granted`, `expired` or `gone` follows; the caller
+   * sets a time limit.
+   */
+  attach(line: Duplex): void {
+    const manager = this.client.connectionManager
+    const frames = new Frames()
+    let shaken = false
+    const is = () => this.#line === line
+
+    this.#line = line
+    manager.pendingBuffer = null
+    manager.socket = {
+      write: bytes => line.write(bytes),
+      destroy: () => this.drop('an answer did not match its request'),
+      setTimeout: () => {},
+    }
+    line.on('data', (chunk: Buffer) => {
+      if (!is()) return
+      this.#events.heard()
+      try {
+        for (const frame of frames.push(chunk)) {
+          if (!shaken && !isHandshakeAnswer(frame))
+            throw new NotZooKeeper('it did not answer the handshake as ZooKeeper does')
+          shaken = true
+          manager.onSocketData(frame)
+          if (!is()) return
+        }
+      } catch (thrown) {
+        if (is()) this.drop(`an answer could not be read: ${because(thrown)}`)
+      }
+    })
+    line.on('drain', () => is() && manager.onSocketDrain())
+    line.on('error', error => is() && this.drop(because(error)))
+    line.on('end', () => is() && this.drop('closed by the server'))
+    line.on('close', () => is() && this.drop('closed'))
+    manager.setState(connecting)
+    manager.onSocketConnected()
+  }
+
+  /** Nothing that was asked on this connection is sent again. */
+  drop(why: string): void {
+    const line = this.#line
+    if (!line) return
+    this.#line = undefined
+    this.#why = why
+    line.destroy()
+    const manager = this.client.connectionManager
+    const unsent = []
+    for (let packet = manager.packetQueue.shift(); packet; packet = manager.packetQueue.shift()) unsent.push(packet)
+    manager.onSocketClosed(false)
+    for (const { callback } of unsent) callback(Object.assign(new Error('never sent'), { code: code.connectionLoss }))
+    this.#events.gone(why)
+  }
+}

@@ -1,0 +1,73 @@
+// Chooses the server to try next: those that failed come last.
+
+import type { Duplex } from 'node:stream'
+import { formatForLog, logOperation } from '../../../base/debug-log.ts'
+import { Failed } from '../../../base/errors.ts'
+import { withTimeLimit } from '../../../base/time-limit.ts'
+
+export interface Server {
+  readonly name: string
+  /** Opens a new connection to the server's client port. */
+  connect(timeoutMs: number): Promise<Duplex>
+}
+
+/** The servers in the order to try, and why each failed last. */
+export class Candidates {
+  #order: readonly Server[]
+  readonly #failures = new Map<string, string>()
+  #triedSinceGrant = 0
+
+  constructor(servers: readonly Server[]) {
+    if (servers.length === 0) throw new RangeError('A ZooKeeper session needs at least one server to dial.')
+    this.#order = servers
+  }
+
+  get first(): Server {
+    const [first] = this.#order
+    if (!first) throw new RangeError('no servers')
+    return first
+  }
+
+  /** After it failed or fell silent. Returns whether that reason is news. */
+  putLast(server: Server, why: string): boolean {
+    const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== why
+    this.#order = [...this.#order.filter(other => other !== server), server]
+    this.#failures.set(server.name, why)
+    this.#triedSinceGrant += 1
+    return isNews
+  }
+
+  granted(): void {
+    this.#triedSinceGrant = 0
+  }
+
+  /** All servers failed: wait a moment. */
+  get exhausted(): boolean {
+    return this.#triedSinceGrant > 0 && this.#triedSinceGrant % this.#order.length === 0
+  }
+
+  /** For error messages. */
+  get account(): string {
+    return [...this.#failures].map(([name, why]) => `${name}: ${why}`).join('; ')
+  }
+}
+
+/** Destroys a connection that comes too late. */
+export async function dialServer(server: Server, milliseconds: number): Promise<Duplex> {
+  const late = () => new Failed(`no connection within ${Math.round(milliseconds)} ms`)
+  return withTimeLimit(milliseconds, server.connect(milliseconds), late, line => {
+    line.on('error', () => {})
+    line.destroy()
+  })
+}
+
+/** A `Failed` is the client's own text about a connection or a handshake. */
+export const logFailedAttempt = ({ name }: Server, purpose: string, startedAt: number, error: unknown): void =>
+  logOperation(
+    { kind: 'zk', node: name, purpose },
+    startedAt,
+    error instanceof Failed ? `failed: ${error.message.split(':')[0]}` : formatForLog(error),
+  )
+
+/** Behind a colon, the reason may quote an answer. */
+export const formatLoss = (why: string): string => `lost: ${why.split(':')[0]}`

@@ -1,0 +1,46 @@
+// Works out of which zxid the znodes are that were read.
+// Each answer is the state at the zxid in its header (apache/zookeeper, CommitProcessor).
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+
+/**
+ * `exact`: the state at `zxid`. `except`: the same, apart from `changed`.
+ * `fuzzy`: each znode is from some zxid between `first` and `last`.
+ */
+export type Consistency =
+  | { readonly claim: 'exact'; readonly zxid: bigint }
+  | { readonly claim: 'except'; readonly zxid: bigint; readonly changed: readonly ByteString[] }
+  | { readonly claim: 'fuzzy'; readonly first: bigint; readonly last: bigint; readonly changed: number }
+
+/** Beyond this, changed znodes are only counted. */
+export const namedAtMost = 1000
+
+export class ZxidBounds {
+  /** The zxids of the first and the last answer. */
+  first = -1n
+  last = -1n
+  readonly #changed = new Set<ByteString>()
+  #more = 0
+
+  heard(zxid: bigint): void {
+    if (zxid <= this.last) return
+    if (this.first < 0n) this.first = zxid
+    this.last = zxid
+  }
+
+  /** This znode may have been different at `first`. */
+  changed(path: ByteString): void {
+    if (this.#changed.size < namedAtMost) this.#changed.add(path)
+    else if (!this.#changed.has(path)) this.#more++
+  }
+
+  /**
+   * Changes of ACLs have no zxid. If transactions came meanwhile, each ACL is as it was when it was
+   * read.
+   */
+  get claim(): Consistency {
+    const { first, last } = this
+    if (first === last) return { claim: 'exact', zxid: first }
+    if (this.#more === 0) return { claim: 'except', zxid: first, changed: [...this.#changed] }
+    return { claim: 'fuzzy', first, last, changed: this.#changed.size + this.#more }
+  }
+}

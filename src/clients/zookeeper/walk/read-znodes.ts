@@ -1,0 +1,109 @@
+// Reads a copy made by `copyZnodes`, and verifies each line.
+
+import { z } from 'zod'
+import { Failed } from '../../../base/errors.ts'
+import type { Acl } from '../../../formats/zookeeper/acl.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+
+/** Only a server's files tell `ttl` and `container`. */
+export interface BackedUpZnode {
+  readonly path: ByteString
+  readonly data: Buffer | null
+  readonly acl: readonly Acl[]
+  readonly lifetime: 'persistent' | 'ephemeral' | 'container' | 'ttl'
+  readonly created: number
+}
+
+const hexNumber = z.string().regex(/^0x[0-9a-f]{1,16}$/)
+
+const head = z.object({
+  zxid: hexNumber.nullable(),
+  znodes: z.int().min(1),
+  claim: z.enum(['exact', 'except', 'fuzzy']),
+})
+
+const line = z.object({
+  path: z.string().startsWith('/'),
+  dataBase64: z.base64().nullable(),
+  acl: z.array(z.object({ perms: z.int(), scheme: z.string(), id: z.string() })),
+  stat: z.object({ ephemeralOwner: hexNumber }),
+  persisted: z.object({ cversion: z.int() }),
+})
+
+export type ZnodesHead = z.output<typeof head>
+
+export class DamagedZnodes extends Failed {
+  override readonly name = 'DamagedZnodes'
+}
+
+const raw = (text: string): ByteString => Buffer.from(text, 'utf8').toString('latin1')
+
+/** @throws DamagedZnodes if a line is wrong or missing, or a znode has no parent */
+export async function readZnodes(
+  bytes: AsyncIterable<Uint8Array>,
+  onZnode: (znode: BackedUpZnode) => void,
+): Promise<ZnodesHead> {
+  let first: ZnodesHead | undefined
+  let number = 0
+  const paths = new Set<ByteString>()
+  for await (const text of linesOf(bytes)) {
+    number++
+    if (number === 1) {
+      first = parsed(head, text, number)
+      continue
+    }
+    const { path, dataBase64, acl, stat, persisted } = parsed(line, text, number)
+    const key = raw(path)
+    if (paths.has(key)) throw new DamagedZnodes(`line ${number}: ${path} for the second time`)
+    paths.add(key)
+    onZnode({
+      path: key,
+      data: dataBase64 === null ? null : Buffer.from(dataBase64, 'base64'),
+      acl: acl.map(({ perms, scheme, id }) => ({ perms, scheme: raw(scheme), id: raw(id) })),
+      lifetime: BigInt(stat.ephemeralOwner) === 0n ? 'persistent' : 'ephemeral',
+      created: persisted.cversion,
+    })
+  }
+  if (!first) throw new DamagedZnodes('it has no first line')
+  if (paths.size !== first.znodes)
+    throw new DamagedZnodes(`${paths.size} znodes, the first line says ${first.znodes}: it was cut off`)
+  for (const path of paths) {
+    const parent = path.slice(0, path.lastIndexOf('/')) || '/'
+    if (!paths.has(parent)) throw new DamagedZnodes(`${path} without ${parent}`)
+  }
+  return first
+}
+
+function parsed<T>(shape: z.ZodType<T>, text: string, number: number): T {
+  let value: unknown
+  try {
+    value = JSON.parse(text)
+  } catch {
+    throw new DamagedZnodes(`line ${number} is not JSON`)
+  }
+  const result = shape.safeParse(value)
+  if (result.success) return result.data
+  throw new DamagedZnodes(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
+}
+
+/** In bytes. The longest answer of a server has 64 MiB, and base64 adds a third. */
+const longestLine = 128 * 1024 * 1024
+
+/** @throws DamagedZnodes if the last line is incomplete */
+async function* linesOf(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  let rest: Uint8Array[] = []
+  let held = 0
+  for await (const piece of bytes) {
+    let from = 0
+    for (let at = piece.indexOf(10); at >= 0; at = piece.indexOf(10, from)) {
+      yield Buffer.concat([...rest, piece.subarray(from, at)]).toString('utf8')
+      rest = []
+      held = 0
+      from = at + 1
+    }
+    if (from < piece.length) rest.push(piece.subarray(from))
+    held += piece.length - from
+    if (held > longestLine) throw new DamagedZnodes(`a line is longer than ${longestLine} bytes`)
+  }
+  if (rest.length > 0) throw new DamagedZnodes('its last line has no end: it was cut off')
+}

@@ -1,0 +1,119 @@
+// Reads a subtree of ZooKeeper, with hundreds of requests at once.
+// A leaf takes two requests: its stat says that it has no children. If one is created later, the
+// parent's pzxid shows it, and the znode counts as changed.
+
+import type { Acl } from '../../../formats/zookeeper/acl.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import type { BatchClient, Reply } from '../batch/client.ts'
+import { op, readAcl, readNames } from '../batch/protocol.ts'
+import { changedAfter, childrenOf, czxidOf, statBytes } from '../batch/stat.ts'
+import { ConnectionLost, code, errorOf } from '../session/errors.ts'
+import { ZxidBounds } from './consistency.ts'
+
+export interface SeenZnode {
+  /** As in the protocol; the root is `/`. */
+  readonly path: ByteString
+  readonly data: Buffer | null
+  readonly acl: readonly Acl[]
+  /** 68 bytes, for the functions of `batch/stat.ts`. */
+  readonly stat: Buffer
+}
+
+export interface WalkOptions {
+  /** Whether to read this path and everything below it. */
+  readonly wanted?: (path: ByteString) => boolean
+  /** Parents come before their children. Data and stat are views: copy what you keep. */
+  readonly onZnode: (znode: SeenZnode) => void
+}
+
+export interface Walked {
+  readonly bounds: ZxidBounds
+  /** These credentials may not read them, nor what is below them. */
+  readonly unreadable: readonly ByteString[]
+}
+
+/** Requests are sent together, once this part of the window (1/4) is free. */
+const refill = 4
+
+const below = (parent: ByteString, name: ByteString): ByteString => (parent === '/' ? `/${name}` : `${parent}/${name}`)
+
+/**
+ * Reads the state at the start, or a later one; see `bounds`. @throws ConnectionLost,
+ * ZooKeeperError
+ */
+export async function walkZnodes(
+  pipe: BatchClient,
+  from: ByteString | readonly ByteString[],
+  { wanted, onZnode }: WalkOptions,
+): Promise<Walked> {
+  await pipe.sync()
+  const bounds = new ZxidBounds()
+  const unreadable: ByteString[] = []
+  /**
+   * Taken from its end, which keeps it short: one subtree is finished before the next is started.
+   */
+  const waiting: ByteString[] = typeof from === 'string' ? [from] : [...from]
+  const { promise, resolve, reject } = Promise.withResolvers<void>()
+
+  const refused = (what: string, path: ByteString, error: number): void => {
+    if (error === code.noNode) bounds.changed(path)
+    else if (error === code.noAuth) unreadable.push(path)
+    else if (error === code.connectionLoss) {
+      reject(new ConnectionLost(`the connection to ${pipe.to} was lost at ${path} (${pipe.why})`, true))
+    } else reject(errorOf(error, `${what} ${path}`, pipe.why ?? ''))
+  }
+
+  function read(path: ByteString): void {
+    let data: Buffer | null = null
+    let stat: Buffer | undefined
+    pipe.askPath(op.getData, path, (error, body, zxid) => {
+      bounds.heard(zxid)
+      if (error !== 0) return refused('get', path, error)
+      data = body.buffer()
+      stat = body.bytes.subarray(body.at, body.at + statBytes)
+      if (changedAfter(stat, bounds.first)) bounds.changed(path)
+      if (childrenOf(stat) > 0) pipe.askPath(op.getChildren2, path, children(path))
+    })
+    pipe.askPath(op.getAcl, path, (error, body, zxid) => {
+      bounds.heard(zxid)
+      if (stat === undefined) return // its data was refused
+      if (error !== 0) return refused('getAcl', path, error)
+      const acl = readAcl(body)
+      const later = body.bytes.subarray(body.end - statBytes, body.end)
+      // Deleted and created again between the two answers: read both again.
+      if (czxidOf(later) !== czxidOf(stat)) {
+        bounds.changed(path)
+        waiting.push(path)
+        return
+      }
+      onZnode({ path, data, acl, stat })
+    })
+  }
+
+  const children =
+    (path: ByteString): Reply =>
+    (error, body, zxid) => {
+      bounds.heard(zxid)
+      if (error !== 0) return refused('children', path, error)
+      const names = readNames(body)
+      if (changedAfter(body.bytes.subarray(body.at, body.at + statBytes), bounds.first)) bounds.changed(path)
+      for (const name of names) {
+        const child = below(path, name)
+        if (wanted === undefined || wanted(child)) waiting.push(child)
+      }
+    }
+
+  const goOn = (): void => {
+    if (pipe.room >= pipe.window.size / refill || pipe.outstanding === 0) {
+      while (pipe.room >= 2) {
+        const next = waiting.pop()
+        if (next === undefined) break
+        read(next)
+      }
+      pipe.send()
+    }
+    if (pipe.outstanding === 0 && waiting.length === 0) resolve()
+  }
+  await pipe.askWhileHearing(goOn, promise)
+  return { bounds, unreadable }
+}

@@ -1,0 +1,36 @@
+// Checks an age recipient without loading age, which every command would have to wait for.
+import { bech32 } from '@scure/base'
+import { wrongUsage } from '../../base/errors.ts'
+import type { ClusterFile } from './schema.ts'
+
+/** Bytes of the key, for the kinds that need no plugin (c2sp.org/age). */
+const keyBytes: ReadonlyMap<string, number> = new Map([
+  ['age', 32],
+  ['age1pq', 1216],
+  ['age1tag', 33],
+  ['age1tagpq', 1249],
+])
+
+/** Undefined if backups can be encrypted for it. */
+export function whyNoRecipient(text: string): string | undefined {
+  const typo = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
+  const decoded = bech32.decodeUnsafe(text, false)
+  if (!decoded) return typo
+  const wanted = keyBytes.get(decoded.prefix)
+  if (wanted === undefined) return "needs a plugin of age, which dcosctl can't run; use a key from age-keygen"
+  const key = bech32.fromWordsUnsafe(decoded.words)
+  return key && key.length === wanted ? undefined : typo
+}
+
+/** For commands that take a backup. @throws DcosctlError USAGE if it can't be encrypted as the cluster file says */
+export function requireRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
+  const mistakes = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
+    const why = whyNoRecipient(recipient)
+    return why === undefined ? [] : `  encryption[${index}] ${why}`
+  })
+  if (mistakes.length === 0) return
+  throw wrongUsage(
+    ["Backups can't be encrypted as the cluster file says:", ...mistakes],
+    'correct `encryption` in the cluster file, then try again',
+  )
+}

@@ -1,0 +1,190 @@
+// Reads and checks the cluster file, and reports all mistakes at once.
+import { constants } from 'node:fs'
+import { lstat, open } from 'node:fs/promises'
+import { isAbsolute, join, resolve } from 'node:path'
+import { stringify } from 'yaml'
+import type { z } from 'zod'
+import { because, DcosctlError, hasCode, wrongUsage } from '../../base/errors.ts'
+import { readSmall } from '../../base/files/small-file.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { locatedText, type Path, sayPath } from '../../formats/located-text.ts'
+import { withOddSpaces } from '../../formats/odd-spaces.ts'
+import { type CurrentUser, currentUser, isOurs, whyFoundIsUnsafe, whyNamedIsUnsafe } from './file-trust.ts'
+import { brokenRules, tooManyMasters } from './rules.ts'
+import { type ClusterFile, clusterFileSchema, ensembleFileSchema } from './schema.ts'
+import { shortened, whyTooLarge } from './size-limits.ts'
+
+export interface Mistake {
+  readonly line: number
+  readonly path: string
+  readonly says: string
+}
+
+type Parsed =
+  | { readonly file: ClusterFile; readonly warnings: readonly Mistake[] }
+  | { readonly findings: readonly Mistake[] }
+
+/** The file with its defaults, or everything that is wrong with it. Pure. */
+export function parseClusterFile(text: string): Parsed {
+  const tooLarge = whyTooLarge(text)
+  if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
+  const located = locatedText(text)
+  if ('mistakes' in located) {
+    const found = located.mistakes.map(mistake => ({ path: '', ...mistake }))
+    return { findings: shortened(found, count => ({ line: 1, path: '', says: `and ${count} more` })) }
+  }
+  const at = (path: Path, says: string): Mistake => ({ line: located.lineOf(path), path: sayPath(path), says })
+  const tooMany = tooManyMasters(located.value)
+  if (tooMany !== undefined) return { findings: [at(['masters'], tooMany)] }
+  const parsed = (isOfEnsemble(located.value) ? ensembleFileSchema : clusterFileSchema).safeParse(located.value)
+  const placed = (found: readonly { readonly path: Path; readonly says: string }[]) =>
+    byLine(shortened(found, andMore).map(({ path, says }) => at(path, says)))
+  if (!parsed.success) {
+    const mistakes = withOddSpaces(text, placed(parsed.error.issues.flatMap(mistakesOf)))
+    return { findings: mistakes.map(mistake => ({ path: '', ...mistake })) }
+  }
+  const broken = brokenRules(parsed.data)
+  const wrong = broken.filter(({ isWarning }) => !isWarning)
+  if (wrong.length > 0) return { findings: placed(wrong) }
+  return { file: parsed.data, warnings: placed([...broken, ...cutWaits(located.value, parsed.data)]) }
+}
+
+const isOfEnsemble = (file: unknown): boolean =>
+  typeof file === 'object' && file !== null && ('members' in file || ('kind' in file && file.kind === 'zookeeper'))
+
+/** Where another text is used than the one that was written. */
+function cutWaits(written: unknown, used: unknown, path: Path = []): { readonly path: Path; readonly says: string }[] {
+  if (typeof written === 'string' && typeof used === 'string')
+    return written === used ? [] : [{ path, says: `is ${written}, which is too long: ${used} is used` }]
+  if (typeof written !== 'object' || written === null || typeof used !== 'object' || used === null) return []
+  const inside = new Map<string, unknown>(Object.entries(used))
+  return Object.entries(written).flatMap(([key, value]) => cutWaits(value, inside.get(key), [...path, key]))
+}
+
+const andMore = (count: number) => ({ path: [], says: `and ${count} more` })
+
+export interface ConfigPlace {
+  readonly path: string
+  /** Found in the current folder, which may belong to anybody, not named by the operator. */
+  readonly isFound: boolean
+}
+
+/** Where to look for a cluster file; the first one found wins. */
+export function clusterFilePlaces(
+  flag: string | undefined,
+  environment: NodeJS.ProcessEnv,
+  cwd: string,
+): readonly ConfigPlace[] {
+  const named = flag ?? environment.DCOSCTL_CONFIG
+  if (named) return [{ path: isAbsolute(named) ? named : resolve(cwd, named), isFound: false }]
+  // The XDG specification ignores relative paths; one would lead into the current folder.
+  const { XDG_CONFIG_HOME: set, HOME: own } = environment
+  const home = set?.startsWith('/') ? set : join(own?.startsWith('/') ? own : '/', '.config')
+  return [
+    { path: join(cwd, 'dcosctl.yaml'), isFound: true },
+    { path: join(home, 'dcosctl', 'config.yaml'), isFound: false },
+  ]
+}
+
+const texts = new WeakMap<ClusterFile, string>()
+
+/** The text as the operator wrote it, with comments. */
+export const textOfClusterFile = (file: ClusterFile): string => texts.get(file) ?? stringify(file)
+
+/** @throws DcosctlError USAGE if the file is missing, has mistakes, or may be somebody else's */
+export async function loadClusterFile(
+  places: readonly ConfigPlace[],
+  account: CurrentUser = currentUser(process.env),
+): Promise<{ readonly path: string; readonly file: ClusterFile; readonly warnings: readonly string[] }> {
+  for (const place of places) {
+    const { path } = place
+    const text = await readIfThere(place, account)
+    if (text === undefined) continue
+    const parsed = parseClusterFile(text)
+    if ('file' in parsed) {
+      texts.set(parsed.file, text)
+      const warnings = parsed.warnings.map(mistake => `Warning: ${path}, ${sayMistake(mistake)}.`)
+      return { path, file: parsed.file, warnings }
+    }
+    const list = parsed.findings.map(mistake => `  ${sayMistake(mistake)}`)
+    throw wrongUsage(
+      [`${path} has ${list.length === 1 ? 'a mistake' : `${list.length} mistakes`}:`, ...list],
+      `edit ${path}, then try again`,
+    )
+  }
+  throw wrongUsage(
+    `There is no cluster file: looked for ${places.map(({ path }) => path).join(' and ')}.`,
+    'write one:  dcosctl init --master HOST',
+    'or name it:  --config FILE',
+  )
+}
+
+const sayMistake = ({ line, path, says }: Mistake): string => `line ${line}: ${path ? `${path} ` : ''}${says}`
+
+/** Bytes. Ten thousand agents with names and addresses take 2 MB. */
+const maxBytes = 16 * 1024 * 1024
+
+async function readIfThere({ path, isFound }: ConfigPlace, account: CurrentUser): Promise<string | undefined> {
+  try {
+    // Without O_NONBLOCK, opening somebody's named pipe would wait until they write to it.
+    const file = await open(path, isFound ? constants.O_RDONLY | constants.O_NONBLOCK : constants.O_RDONLY)
+    try {
+      const opened = await file.stat()
+      const link = isFound ? await lstat(path) : opened
+      const why = isFound
+        ? (whyFoundIsUnsafe(opened, account) ??
+          (isOurs(link, account) ? undefined : 'it is a link made by somebody else'))
+        : whyNamedIsUnsafe(opened)
+      if (why !== undefined) throw unsafeFile(path, why, isFound, (opened.mode & 0o022) !== 0)
+      return await readSmall(file, maxBytes)
+    } finally {
+      await file.close()
+    }
+  } catch (error) {
+    if (error instanceof DcosctlError) throw error
+    if (hasCode(error, 'ENOENT')) return undefined
+    throw wrongUsage(`${path} can't be read: ${because(error)}.`)
+  }
+}
+
+/** Whoever made the folder chose its name, which may be a command for your shell. */
+const unsafeFile = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
+  wrongUsage(
+    `The cluster file ${path} is not used: ${why}. It can name commands that dcosctl runs as you.`,
+    ...(isOpen ? [`read it, then keep others from writing it:  chmod go-w ${quoteIfNeeded(path)}`] : []),
+    ...(isFound ? [`read it, then name it:  --config ${quoteIfNeeded(path)}`, 'or go to another folder'] : []),
+  )
+
+/** Unions report the mistakes of each variant, so the closest variant counts. */
+function mistakesOf(issue: z.core.$ZodIssue): { readonly path: Path; readonly says: string }[] {
+  if (issue.code === 'unrecognized_keys') {
+    return issue.keys.map(key => ({ path: [...issue.path, key], says: 'is not a key that dcosctl knows' }))
+  }
+  if (issue.code === 'invalid_union') {
+    const closest = issue.errors.toSorted((a, b) => deepest(b) - deepest(a))[0]
+    if (closest && deepest(closest) > 0) {
+      return closest.flatMap(inner => mistakesOf({ ...inner, path: [...issue.path, ...inner.path] }))
+    }
+  }
+  return [{ path: issue.path, says: issue.code === 'invalid_type' ? wrongType(issue) : plain(issue.message) }]
+}
+
+/** As somebody says it who writes YAML. */
+const types: Readonly<Record<string, string>> = {
+  object: 'must have keys of its own',
+  record: 'must have keys of its own',
+  array: 'must be a list',
+  string: 'must be text; put it in quotes',
+  number: 'must be a number',
+  boolean: 'must be true or false',
+}
+
+const wrongType = ({ expected, message }: z.core.$ZodIssueInvalidType): string =>
+  message.endsWith('received undefined') ? 'is missing' : (types[expected] ?? plain(message))
+
+const deepest = (issues: readonly z.core.$ZodIssue[]): number => Math.max(0, ...issues.map(issue => issue.path.length))
+
+const plain = (message: string): string =>
+  message.replace(/^Invalid input: /, '').replace(/^Invalid /, 'is not a valid ')
+
+const byLine = (findings: readonly Mistake[]): readonly Mistake[] => findings.toSorted((a, b) => a.line - b.line)

@@ -1,0 +1,114 @@
+// Rules for the cluster file that a schema can't express. All of them are checked.
+
+import { resolve } from 'node:path'
+import { isAddress } from '../../plan/facts/node-name.ts'
+import { isArchiveClass } from '../../store/store.ts'
+import { whyNoRecipient } from './age-recipient.ts'
+import { type ClusterFile, mainStore } from './schema.ts'
+
+interface BrokenRule {
+  readonly path: readonly (string | number)[]
+  readonly says: string
+  /** The file is used all the same: an earlier release accepted it. */
+  readonly isWarning?: true
+}
+type Rule = (file: ClusterFile) => readonly BrokenRule[]
+
+/** The DC/OS documentation goes up to 9: each master slows down every write. */
+const mostMasters = 9
+
+const sayNumber = (masters: number): string => `names ${masters} masters; DC/OS has 1, 3, 5, 7 or 9`
+
+const numberOfMasters: Rule = ({ masters, members }) =>
+  members || (masters.length % 2 === 1 && masters.length <= mostMasters)
+    ? []
+    : [{ path: ['masters'], says: sayNumber(masters.length) }]
+
+/** Checked before the schema, which would spend minutes on a hundred thousand masters. */
+export function tooManyMasters(file: unknown): string | undefined {
+  const masters = typeof file === 'object' && file !== null && 'masters' in file ? file.masters : undefined
+  return Array.isArray(masters) && masters.length > mostMasters ? sayNumber(masters.length) : undefined
+}
+
+/** A node may use its own address as its name. Another address as a name misleads people, and may turn up as a node. */
+const uniqueNamesAndAddresses: Rule = ({ masters, members, nodes, bootstrap }) => {
+  const list = members ? 'members' : 'masters'
+  const broken: BrokenRule[] = []
+  const seen = new Map<string, string>()
+  const once = (value: string, path: readonly (string | number)[]) => {
+    const first = seen.get(value)
+    if (first) broken.push({ path, says: `${value} is already used at ${first}` })
+    else seen.set(value, path.join('.'))
+  }
+  const name = (value: string, path: readonly (string | number)[]) => {
+    if (isAddress(value))
+      broken.push({ path, says: `${value} looks like the address of another node`, isWarning: true })
+    once(value, path)
+  }
+  masters.forEach((master, index) => {
+    if (master.name !== master.address) name(master.name, [list, index, 'name'])
+    once(master.address, [list, index, 'address'])
+  })
+  if (bootstrap) once('bootstrap', ['bootstrap'])
+  for (const [address, node] of Object.entries(nodes)) {
+    once(address, ['nodes', address])
+    if (node.name && node.name !== address) name(node.name, ['nodes', address, 'name'])
+  }
+  return broken
+}
+
+const storeSaysHowItIsEncrypted: Rule = ({ store, encryption }) =>
+  store && !encryption
+    ? [{ path: ['store'], says: 'needs `encryption:` beside it: a list of age recipients, or the word none' }]
+    : []
+
+/** Only commands that encrypt refuse them (`requireRecipients`): a restore must not wait for that. */
+const recipientsAreValid: Rule = ({ encryption }) =>
+  (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
+    const says = whyNoRecipient(recipient)
+    return says === undefined ? [] : [{ path: ['encryption', index], says, isWarning: true }]
+  })
+
+const storesOf = ({ store, copies = {} }: ClusterFile) => [
+  ...(store ? [{ path: ['store'], store }] : []),
+  ...Object.entries(copies).map(([name, copy]) => ({ path: ['copies', name], store: copy })),
+]
+
+const copiesAreElsewhere: Rule = file => {
+  if (!file.copies) return []
+  if (!file.store) return [{ path: ['copies'], says: 'needs `store:` beside it' }]
+  if (mainStore in file.copies) return [{ path: ['copies', mainStore], says: 'is the name of `store`: choose another' }]
+  const byPlace = Map.groupBy(storesOf(file), ({ store }) =>
+    's3' in store ? `${store.s3.endpoint} ${store.s3.bucket} ${store.s3.prefix}` : resolve(store.directory),
+  )
+  return [...byPlace.values()].flatMap(([first, ...others]) =>
+    others.map(({ path }) => ({ path, says: `is the same place as ${first?.path.join('.')}` })),
+  )
+}
+
+/** Only at Amazon: other servers choose what their names mean. Older backups must stay within reach, so it only warns. */
+const storageClassIsReadable: Rule = file =>
+  storesOf(file)
+    .filter(({ store }) => 's3' in store && !store.s3.endpoint && isArchiveClass(store.s3.storageClass))
+    .map(({ path }) => ({
+      path: [...path, 's3', 'storageClass'],
+      says: "can't be read back, so every backup fails: use GLACIER_IR",
+      isWarning: true,
+    }))
+
+const retentionKeepsSomething: Rule = ({ retention }) =>
+  retention && Object.values(retention.keep).every(wanted => wanted === 0)
+    ? [{ path: ['retention', 'keep'], says: 'keeps nothing: name last, daily, weekly, monthly or yearly' }]
+    : []
+
+const rules: readonly Rule[] = [
+  numberOfMasters,
+  uniqueNamesAndAddresses,
+  storeSaysHowItIsEncrypted,
+  copiesAreElsewhere,
+  storageClassIsReadable,
+  recipientsAreValid,
+  retentionKeepsSomething,
+]
+
+export const brokenRules = (file: ClusterFile): readonly BrokenRule[] => rules.flatMap(rule => rule(file))

@@ -1,0 +1,275 @@
+// The schema of the cluster file, `dcosctl.yaml`. Types and the editors' schema derive from it.
+import { z } from 'zod'
+import { parseCron } from '../../formats/cron-expression.ts'
+import { chosenNamePattern } from '../../plan/facts/node-name.ts'
+import { parseSigner } from '../../store/signed.ts'
+import { longestWaitText, maxWaitSeconds, parseDuration } from './duration.ts'
+
+// Each schema is used a few times only: compiling it would take longer than it saves.
+z.config({ jitless: true })
+
+const isDuration = (text: string): boolean => parseDuration(text) !== undefined
+const noDuration = 'is not a duration such as 90s, 10m or 1h30m'
+
+const age = (byDefault: string) => z.string().refine(isDuration, noDuration).default(byDefault)
+
+/** Longer ones are cut: 0.1.0 accepted them, and its files stay valid. */
+const wait = z
+  .string()
+  .refine(isDuration, noDuration)
+  .overwrite(text => ((parseDuration(text) ?? 0) > maxWaitSeconds ? longestWaitText : text))
+
+const duration = (byDefault: string) => wait.default(byDefault)
+
+const name = z.string().regex(chosenNamePattern, 'is not a name: letters, digits, dots and dashes')
+const port = z.int().min(1).max(65535)
+
+/** Where to read a secret; never the secret itself. */
+const secret = z.union([
+  z.strictObject({ env: z.string().min(1) }),
+  z.strictObject({ file: z.string().min(1) }),
+  z.strictObject({ command: z.string().min(1) }),
+])
+
+/** A URL, or where to read one that contains a token. */
+const address = z.union([z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }), secret])
+
+/** How to connect to a node, if not by its address. */
+const dial = {
+  host: z.string().min(1).optional(),
+  port: port.optional(),
+  user: z.string().min(1).optional(),
+  jump: z.string().min(1).optional(),
+}
+
+const kept = z.int().min(0).default(0)
+
+function isZone(name: string): boolean {
+  if (name === 'UTC') return true // Loading the time zones takes 13 ms.
+  try {
+    new Intl.DateTimeFormat('en-US', { timeZone: name })
+    return true
+  } catch {
+    return false
+  }
+}
+
+const patience = (within: string, every: string, steady: string) =>
+  z
+    .strictObject({ within: duration(within), every: duration(every), steady: duration(steady) })
+    .default({ within, every, steady })
+
+/** What `store` is called beside the names under `copies`. */
+export const mainStore = 'main'
+
+const store = z.union([
+  z.strictObject({ directory: z.string().min(1) }),
+  z.strictObject({
+    s3: z.strictObject({
+      bucket: z.string().min(3),
+      prefix: z
+        .string()
+        .regex(/^[^/].*[^/]$|^[^/]?$/, 'begins or ends with a slash')
+        .default(''),
+      region: z.string().default('us-east-1'),
+      endpoint: z.url().optional(),
+      pathStyle: z.boolean().optional(),
+      profile: z.string().min(1).optional(),
+      storageClass: z.string().optional(),
+      serverSide: z.union([z.literal('AES256'), z.strictObject({ kmsKey: z.string().min(1) })]).optional(),
+      objectLock: z.strictObject({ mode: z.enum(['GOVERNANCE', 'COMPLIANCE']), days: z.int().min(1) }).optional(),
+    }),
+  }),
+])
+
+/** They stand in systemd units and in lists of the shell. */
+const nodePath = z
+  .string()
+  .regex(
+    /^(\/(?!\.\.?(\/|$))[\w.@+=,:~-]+)+$/,
+    'is not an absolute path of letters, digits and ._-, without a slash at its end',
+  )
+
+/** What `init` found out from its process. Every login compares it with the machine. */
+export const memberSchema = z.strictObject({
+  name,
+  address: z.ipv4(),
+  ...dial,
+  id: z.int().min(0).optional(),
+  knownAs: z.array(z.string().regex(/^\w[\w.-]*$/, 'is not a host name')).optional(),
+  observer: z.boolean().optional(),
+  unit: z
+    .string()
+    .regex(/^\w[\w.@-]*\.service$/, 'is not a unit such as zookeeper.service')
+    .optional(),
+  start: z.string().min(1).optional(),
+  runAs: z.string().regex(/^\w[\w.@-]*$/, 'is not the name of a user'),
+  config: nodePath,
+  dataDir: nodePath,
+  dataLogDir: nodePath.optional(),
+  clientPort: port.default(2181),
+  loopback: z.boolean().optional(),
+})
+export type EnsembleMember = z.output<typeof memberSchema>
+
+export const clusterFileSchema = z.strictObject({
+  kind: z.literal('dcos', 'must be dcos or zookeeper').optional(),
+  cluster: z.strictObject({
+    name,
+    id: z.uuid(),
+  }),
+  masters: z.array(z.strictObject({ name, address: z.ipv4(), ...dial })).min(1),
+  nodes: z.record(z.ipv4(), z.strictObject({ name: name.optional(), ...dial })).default({}),
+  ssh: z.strictObject({
+    user: z.string().min(1).optional(),
+    identities: z.array(z.string().min(1)).default([]),
+    knownHosts: z.array(z.string().min(1)).default([]),
+    config: z.string().min(1).default('~/.ssh/config'),
+    jump: dial.jump,
+    sudoPassword: secret.optional(),
+    connectWithin: duration('20s'),
+  }),
+  zookeeper: z.strictObject({ sessionTimeout: duration('30s'), auth: secret.optional() }).prefault({}),
+  store: store.optional(),
+  copies: z.record(name, store).optional(),
+  encryption: z
+    .union([z.literal('none'), z.array(z.string().startsWith('age1', 'is not an age recipient')).min(1)])
+    .optional(),
+  signers: z
+    .array(
+      z.string().superRefine((line, context) => {
+        try {
+          parseSigner(line)
+        } catch (error) {
+          context.addIssue(error instanceof Error ? error.message : String(error))
+        }
+      }),
+    )
+    .default([]),
+  bootstrap: z
+    .strictObject({
+      ...dial,
+      host: z.string().min(1),
+      genconf: z.string().startsWith('/', 'is not an absolute path'),
+      serve: z.boolean().default(false),
+    })
+    .optional(),
+  retention: z
+    .strictObject({
+      keep: z.strictObject({ last: kept, daily: kept, weekly: kept, monthly: kept, yearly: kept }),
+      zone: z.string().default('UTC').refine(isZone, 'is not a time zone such as UTC or Europe/Berlin'),
+      leftoversAfter: age('1d').refine(
+        text => (parseDuration(text) ?? 0) >= 86_400,
+        'is shorter than a day: a backup that is still being written could be deleted',
+      ),
+    })
+    .optional(),
+  schedule: z
+    .strictObject({
+      cron: z
+        .string()
+        .superRefine((text, context) => {
+          try {
+            parseCron(text)
+          } catch (error) {
+            context.addIssue(error instanceof Error ? error.message : String(error))
+          }
+        })
+        .optional(),
+      system: z.enum(['cron', 'systemd']).optional(),
+      jitter: duration('0s'),
+      waitIfBusy: wait.optional(),
+    })
+    .prefault({}),
+  notify: z
+    .strictObject({
+      webhook: z
+        .strictObject({
+          url: address,
+          on: z
+            .array(z.enum(['start', 'success', 'failure', 'skipped']))
+            .min(1)
+            .default(['failure']),
+        })
+        .optional(),
+      ping: z
+        .strictObject({
+          url: address,
+          start: address.optional(),
+          success: address.optional(),
+          failure: address.optional(),
+        })
+        .optional(),
+      textfile: z
+        .string()
+        .regex(/^\/.*[^/]\.prom$/, 'is not an absolute path that ends in .prom')
+        .optional(),
+    })
+    .prefault({}),
+  upgrade: z
+    .strictObject({
+      scriptUrl: z.url().optional(),
+      agents: z
+        .strictObject({
+          atMost: z.int().min(1).default(1),
+          canaries: z.int().min(0).default(1),
+          soak: duration('5m'),
+          failures: z.int().min(0).default(0),
+        })
+        .prefault({}),
+    })
+    .prefault({}),
+  patience: z
+    .strictObject({
+      cluster: patience('2m', '5s', '0s'),
+      master: patience('15m', '5s', '10s'),
+      agent: patience('10m', '5s', '0s'),
+      /** How long a step on a node may print nothing before the run pauses. The step goes on. */
+      silence: duration('30m'),
+    })
+    .prefault({}),
+  /** What `dcosctl disk --prune` keeps. */
+  disk: z
+    .strictObject({
+      packagesAfter: age('7d'),
+      containersAfter: age('1d'),
+      journalAfter: age('30d'),
+      zookeeperSnapshots: z.int().min(3).default(5),
+    })
+    .prefault({}),
+  checks: z
+    .strictObject({
+      /** By the id of a check; `dcosctl check --all` lists them. */
+      limits: z.record(z.string(), z.number().min(0)).default({}),
+    })
+    .prefault({}),
+  thresholds: z
+    .strictObject({
+      /** As in DC/OS: 20 pings of 15 s (dcos/dcos gen/, MESOS_MAX_SLAVE_PING_TIMEOUTS). */
+      agentUnreachableAfter: duration('5m'),
+      agentAlarmAfter: duration('4m'),
+    })
+    .prefault({}),
+})
+
+const onlyDcos = { masters: true, nodes: true, bootstrap: true, upgrade: true, disk: true, thresholds: true } as const
+
+export const ensembleFileSchema = clusterFileSchema
+  .omit(onlyDcos)
+  .extend({
+    kind: z.literal('zookeeper', 'must be zookeeper in a file with members'),
+    members: z.array(memberSchema).min(1).max(255),
+  })
+  .transform(file => ({
+    ...clusterFileSchema.pick(onlyDcos).omit({ masters: true }).parse({}),
+    ...file,
+    masters: file.members,
+  }))
+
+/** Of either kind. The `members` of an ensemble are its `masters` too. */
+export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
+  kind?: 'dcos' | 'zookeeper' | undefined
+  members?: readonly EnsembleMember[]
+}
+export type SecretSource = z.output<typeof secret>
+export type AddressSource = z.output<typeof address>

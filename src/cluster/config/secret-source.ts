@@ -1,0 +1,40 @@
+// Reads a secret from the environment, a file or a command.
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
+import { because, wrongUsage } from '../../base/errors.ts'
+import { readTypedFile } from '../../base/files/small-file.ts'
+import { isSighupIgnored } from '../../base/nohup.ts'
+import { Secret } from '../../base/secret.ts'
+import type { SecretSource } from './schema.ts'
+
+const commandTimeoutMs = 30_000
+/** Bytes. Node limits the output of commands to the same size. */
+const longestSecret = 1024 * 1024
+
+/** Without trailing line ends. @throws DcosctlError USAGE that names the source, never the value */
+export async function readSecret(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<Secret> {
+  const value = (await readFrom(what, source, environment)).replace(/[\r\n]+$/, '')
+  if (value !== '') return new Secret(value)
+  throw wrongUsage(`${what} is empty in ${sayWhere(source)}.`)
+}
+
+async function readFrom(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<string> {
+  try {
+    if ('env' in source) return environment[source.env] ?? ''
+    if ('file' in source) return await readTypedFile(source.file, longestSecret)
+    // Node's children don't inherit what nohup ignores.
+    const command = isSighupIgnored(environment) ? `trap '' HUP; ${source.command}` : source.command
+    const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandTimeoutMs })
+    return stdout
+  } catch (error) {
+    const cause = 'command' in source ? 'the command failed' : because(error)
+    throw wrongUsage(`${what} can't be read from ${sayWhere(source)}: ${cause}.`)
+  }
+}
+
+const sayWhere = (source: SecretSource): string =>
+  'env' in source
+    ? `the environment variable ${source.env}`
+    : 'file' in source
+      ? `the file ${source.file}`
+      : 'the command of the cluster file'

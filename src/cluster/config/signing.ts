@@ -1,0 +1,82 @@
+// The key that signs your backups, and the keys whose signatures you trust.
+import { randomBytes } from 'node:crypto'
+import { link, lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { because, hasCode } from '../../base/errors.ts'
+import { syncFolder } from '../../base/files/whole-file.ts'
+import { newPrivateKey, type PrivateSshKey, privateKeyFile, readPrivateKey } from '../../formats/ssh-key.ts'
+import { parseSigner, type Signer } from '../../store/signed.ts'
+
+type OwnKey =
+  | { readonly is: 'usable'; readonly key: PrivateSshKey; readonly path: string }
+  | { readonly is: 'missing'; readonly path: string }
+  /** Never replaced: you may still repair it, and other hosts would not trust a new one. */
+  | { readonly is: 'unusable'; readonly path: string; readonly why: string }
+
+export interface Signing {
+  /** Creates nothing. */
+  ownKey(): Promise<OwnKey>
+  /** Creates the key if there is none. Never throws: no backup fails for lack of a signature. */
+  ownOrNewKey(): Promise<Exclude<OwnKey, { is: 'missing' }>>
+  trusted(): Promise<readonly Signer[]>
+}
+
+/**
+ * @param owner `user@host`, written into a new key
+ * @param signers lines of the cluster file, already checked
+ */
+export function openSigning(path: string, owner: string, signers: readonly string[]): Signing {
+  let usable: Extract<OwnKey, { is: 'usable' }> | undefined
+  const ownKey = async (): Promise<OwnKey> => {
+    const seen = usable ?? (await readKey(path))
+    if (seen.is === 'usable') usable = seen
+    return seen
+  }
+  return {
+    ownKey,
+    async ownOrNewKey() {
+      const before = await ownKey()
+      if (before.is !== 'missing') return before
+      try {
+        await createKey(path, owner)
+      } catch (error) {
+        return { is: 'unusable', path, why: `it can't be made: ${because(error)}` }
+      }
+      const made = await ownKey()
+      return made.is === 'missing' ? { is: 'unusable', path, why: 'it was made, and is gone again' } : made
+    },
+    async trusted() {
+      const own = await ownKey()
+      const ours =
+        own.is === 'usable' ? [{ name: own.key.comment || 'this account', publicKey: own.key.publicKey }] : []
+      return [...signers.map(parseSigner), ...ours]
+    },
+  }
+}
+
+async function readKey(path: string): Promise<OwnKey> {
+  try {
+    const { mode } = await lstat(path)
+    if ((mode & 0o077) !== 0) return { is: 'unusable', path, why: `others can read it:  chmod 600 ${path}` }
+    return { is: 'usable', path, key: readPrivateKey(await readFile(path, 'utf8')) }
+  } catch (error) {
+    if (hasCode(error, 'ENOENT')) return { is: 'missing', path }
+    return { is: 'unusable', path, why: because(error) }
+  }
+}
+
+/** Never replaces a key: if two first backups run at once, both sign with the same one. */
+async function createKey(path: string, owner: string): Promise<void> {
+  const folder = dirname(path)
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+  const temporary = join(folder, `.signing-key.${randomBytes(6).toString('hex')}.new`)
+  try {
+    await writeFile(temporary, privateKeyFile(newPrivateKey(owner)), { flag: 'wx', mode: 0o600, flush: true })
+    await link(temporary, path).catch((error: unknown) => {
+      if (!hasCode(error, 'EEXIST')) throw error
+    })
+  } finally {
+    await rm(temporary, { force: true })
+  }
+  await syncFolder(folder)
+}

@@ -1,0 +1,68 @@
+// Sends a file to several nodes at once, in pieces, so that retries stay cheap.
+import { setTimeout as wait } from 'node:timers/promises'
+import { SshConnectionLost, TimeLimitPassed, Unreachable } from '../../clients/ssh/errors.ts'
+import type { Host, RunAs } from '../../clients/ssh/host.ts'
+import { outputOf } from '../../clients/ssh/output-of.ts'
+import { inPieces, measured } from '../../store/bytes.ts'
+import type { Stored } from '../../store/store.ts'
+
+export const pieceBytes = 4 * 1024 * 1024
+const pieceTimeoutMs = 120_000
+const tries = 4
+const retryDelayMs = 2_000
+
+export interface RemoteFile {
+  /** Called before each piece, so that lost connections are made again. */
+  readonly host: () => Promise<Host>
+  readonly as: RunAs
+  readonly path: string
+}
+
+/** Returns what was sent. @throws NodeError if a piece fails several times */
+export async function sendPieces(
+  to: readonly RemoteFile[],
+  source: AsyncIterable<Uint8Array>,
+  signal?: AbortSignal | undefined,
+): Promise<Stored> {
+  const { stream, soFar } = measured(source)
+  let at = 0
+  const send = async (piece: Buffer) => {
+    await Promise.all(to.map(file => sendPiece(file, piece, at, signal)))
+    at += piece.length
+  }
+  for await (const piece of inPieces(stream, pieceBytes)) await send(piece)
+  if (at === 0) await send(Buffer.alloc(0))
+  return soFar()
+}
+
+/** `$1` file, `$2` its length so far (anything beyond is cut off), `$3` its new length. */
+const pieceScript = `
+set -eu
+umask 077
+touch "$1"
+truncate -s "$2" "$1"
+cat >>"$1"
+size=$(stat -c %s "$1")
+[ "$size" -eq "$3" ] || { echo "$1 has $size bytes, wanted $3" >&2; exit 1; }`
+
+async function sendPiece(
+  { host: hostOf, as, path }: RemoteFile,
+  piece: Buffer,
+  at: number,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  for (let left = tries; ; left--) {
+    try {
+      const host = await hostOf()
+      const args = [path, String(at), String(at + piece.length)]
+      const options = { as, args, stdin: piece, timeoutMs: pieceTimeoutMs, ...(signal ? { signal } : {}) }
+      await outputOf(host, `writing ${path}`, pieceScript, options)
+      return
+    } catch (error) {
+      const passes =
+        error instanceof SshConnectionLost || error instanceof Unreachable || error instanceof TimeLimitPassed
+      if (!passes || left === 1) throw error
+      await wait(retryDelayMs, undefined, { signal })
+    }
+  }
+}

@@ -1,0 +1,18 @@
+// Logs in to a node once more, beside the connection that everything else shares.
+
+import type { Host } from '../../clients/ssh/host.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { openWorld } from './open.ts'
+import type { World } from './world.ts'
+
+/** The connection is cut when `work` ends, as if the line had dropped. */
+export async function withSeparateLogin<T>(world: World, name: NodeName, work: (host: Host) => Promise<T>): Promise<T> {
+  const separate = openWorld(world.file, process.env)
+  const node = world.nodes.get(name)
+  if (node?.role === 'agent') separate.addAgents([node])
+  try {
+    return await work(await separate.hosts.host(name))
+  } finally {
+    await separate.close()
+  }
+}

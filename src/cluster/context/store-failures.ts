@@ -1,0 +1,43 @@
+// Tells a store that fails from other failures, so that another store can take its place.
+import { isNotFound, type Store, StoreError } from '../../store/store.ts'
+import type { World } from './world.ts'
+
+export async function testStore(world: World): Promise<StoreError | undefined> {
+  try {
+    await (await world.store()).check()
+    return undefined
+  } catch (error) {
+    if (error instanceof StoreError) return error
+    throw error
+  }
+}
+
+/** A run's result has only words for what failed. `failure`: the store's first error since it last passed its test. */
+export function watchingStore(world: World): { readonly watched: World; failure(): StoreError | undefined } {
+  let first: StoreError | undefined
+  const note = (error: unknown): never => {
+    if (error instanceof StoreError && !isNotFound(error)) first ??= error
+    throw error
+  }
+  async function* noting<T>(items: AsyncIterable<T>): AsyncGenerator<T> {
+    try {
+      yield* items
+    } catch (error) {
+      note(error)
+    }
+  }
+  const watch = (store: Store): Store => ({
+    ...store,
+    put: (key, body) => store.put(key, body).catch(note),
+    createExclusive: (key, bytes) => store.createExclusive(key, bytes).catch(note),
+    get: (key, range) => store.get(key, range).then(noting, note),
+    list: prefix => noting(store.list(prefix)),
+    delete: keys => store.delete(keys).catch(note),
+    async check() {
+      const weaknesses = await store.check().catch(note)
+      first = undefined
+      return weaknesses
+    },
+  })
+  return { watched: { ...world, store: () => world.store().then(watch, note) }, failure: () => first }
+}

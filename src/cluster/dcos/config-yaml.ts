@@ -1,0 +1,66 @@
+// Compares a config.yaml of DC/OS with the one that a cluster was installed from.
+import { isDeepStrictEqual } from 'node:util'
+import { parse, YAMLError } from 'yaml'
+import { z } from 'zod'
+import { refused } from '../../base/errors.ts'
+
+/** Without secrets (dcos/dcos gen/dcos-config.yaml). */
+export const runningConfigFile = '/opt/mesosphere/etc/user.config.yaml'
+export const runningConfigScript = `cat /opt/mesosphere/etc/user.config.full.yaml 2>/dev/null || cat ${runningConfigFile}`
+
+export type Settings = ReadonlyMap<string, unknown>
+
+/** As PyYAML reads it. @throws DcosctlError REFUSED, without quoting the text: it has secrets */
+export function readSettings(text: string, name: string): Settings {
+  try {
+    const parsed: unknown = parse(text, { version: '1.1', uniqueKeys: false, logLevel: 'error' })
+    const entries = Object.entries(z.record(z.string(), z.unknown()).parse(parsed))
+    return new Map(entries.map(([key, value]) => [key, fromJson(value)]))
+  } catch (error) {
+    const line = error instanceof YAMLError && error.linePos?.[0].line
+    throw refused(line ? `${name} has a mistake in line ${line}.` : `${name} contains no settings.`)
+  }
+}
+
+/** Nodes have lists, numbers and booleans as JSON in a string (gen/__init__.py, stringify_configuration). */
+function fromJson(value: unknown): unknown {
+  try {
+    return typeof value === 'string' ? JSON.parse(value) : value
+  } catch {
+    return value
+  }
+}
+
+/** Of settings that must not change (gen/calc.py): writing one down changes nothing. */
+const defaults: Settings = new Map<string, unknown>([
+  ['mesos_master_work_dir', '/var/lib/dcos/mesos/master'],
+  ['mesos_agent_work_dir', '/var/lib/mesos/slave'],
+  ['dcos_overlay_enable', true],
+])
+
+function settingOf(settings: Settings, key: string): unknown {
+  const value = settings.get(key) ?? defaults.get(key)
+  // The installer sorts them before it numbers the ZooKeeper servers.
+  return key === 'master_list' && Array.isArray(value) ? new Set(value) : value
+}
+
+/** The names of the settings that were added, removed or changed. */
+export const changedSettings = (running: Settings, next: Settings): readonly string[] =>
+  [...new Set([...running.keys(), ...next.keys()])]
+    .filter(
+      key => running.get(key) !== '**HIDDEN**' && !isDeepStrictEqual(settingOf(running, key), settingOf(next, key)),
+    )
+    .toSorted()
+
+const dangers: readonly (readonly [keys: RegExp, why: string])[] = [
+  [/^(master_discovery|master_list|num_masters)$/, 'old and new masters would disagree about the quorum'],
+  [
+    /^(exhibitor_(storage_backend|zk_hosts|zk_path|fs_config_dir|azure_account_name|azure_prefix)|s3_bucket|s3_prefix)$/,
+    'upgraded masters would form a ZooKeeper ensemble of their own',
+  ],
+  [/^mesos_(master|agent)_work_dir$/, 'Mesos would start without its data'],
+  [/^dcos_overlay_(enable|network)$/, 'the overlay log and running tasks keep the old networks'],
+]
+
+/** Why this setting must not change on a running cluster; undefined if we know no reason. */
+export const dangerOfChanging = (key: string): string | undefined => dangers.find(([keys]) => keys.test(key))?.[1]

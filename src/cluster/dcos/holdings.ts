@@ -1,0 +1,57 @@
+// Finds out which optional parts a master and the bootstrap host have.
+import { Failed } from '../../base/errors.ts'
+import { hasNone } from '../../plan/facts/omissions.ts'
+import { units } from './units.ts'
+
+/** dcos/dcos links units below /etc/systemd/system; cockroach and etcd come as packages. */
+export const masterHoldsScript = `
+has() { if "$@" >/dev/null 2>&1; then echo "$name=yes"; else echo "$name=no"; fi; }
+name=metronome has systemctl cat ${units.metronome}.service
+name=iam-program has test -x /opt/mesosphere/bin/iam-database-backup
+name=iam-data has test -d /var/lib/dcos/cockroach
+name=etcd-program has test -x /opt/mesosphere/bin/dcos-etcdctl
+name=etcd-data has test -d /var/lib/dcos/etcd
+`
+
+export interface MasterHolds {
+  readonly metronome: boolean
+  /** True, or why it can't be copied. */
+  readonly iam: true | string
+  readonly etcd: true | string
+}
+
+/** @throws Error if the output is incomplete */
+export function readMasterHolds(output: string): MasterHolds {
+  const has = (name: string): boolean => {
+    const said = new RegExp(`^${name}=(yes|no)$`, 'm').exec(output)?.[1]
+    if (said === undefined) throw new Failed(`the script that looks what a master has did not say ${name}`)
+    return said === 'yes'
+  }
+  const copied = (what: 'iam' | 'etcd', program: string): true | string => {
+    if (has(`${what}-program`)) return true
+    return has(`${what}-data`)
+      ? `its data is on the masters, but there is no ${program} to copy it`
+      : `${hasNone} (there is no ${program})`
+  }
+  return {
+    metronome: has('metronome'),
+    iam: copied('iam', 'iam-database-backup'),
+    etcd: copied('etcd', 'dcos-etcdctl'),
+  }
+}
+
+/** `$1`: a folder. Says whether it is a genconf folder, and how many bytes its `serve` has. */
+export const genconfScript = `
+[ -f "$1/config.yaml" ] && echo genconf=yes || echo genconf=no
+[ -d "$1/serve" ] && echo "serve=$(du -s -B1 "$1/serve" | cut -f1)" || echo serve=0
+`
+
+export interface GenconfSeen {
+  readonly isGenconf: boolean
+  readonly serveBytes: number
+}
+
+export const readGenconf = (output: string): GenconfSeen => ({
+  isGenconf: /^genconf=yes$/m.test(output),
+  serveBytes: Number(/^serve=(\d+)$/m.exec(output)?.[1] ?? 0),
+})

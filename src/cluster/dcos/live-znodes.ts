@@ -1,0 +1,68 @@
+// Warns about restoring znodes that running services of DC/OS write to.
+import type { ByteString } from '../../formats/zookeeper/jute.ts'
+import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
+import { serviceTop } from './service-name.ts'
+import { units } from './units.ts'
+
+interface Live {
+  readonly top: ByteString
+  readonly whose: string
+  readonly first: string
+}
+
+const live: readonly Live[] = [
+  {
+    top: '/mesos',
+    whose: 'the election of the Mesos masters',
+    first: `systemctl stop ${units.mesosMaster} on all masters`,
+  },
+  {
+    top: '/marathon',
+    whose: "Marathon's apps, instances and election",
+    first: `systemctl stop ${units.marathon} on all masters`,
+  },
+  { top: '/metronome', whose: "Metronome's jobs", first: `systemctl stop ${units.metronome} on all masters` },
+  { top: '/cosmos', whose: "Cosmos' repositories", first: 'systemctl stop dcos-cosmos on all masters' },
+  {
+    top: '/cockroach',
+    whose: "CockroachDB's membership; a stale entry keeps a replaced master out",
+    first: `systemctl stop ${units.iamDatabase} on all masters`,
+  },
+  {
+    top: '/etcd',
+    whose: "etcd's membership; a stale entry keeps a replaced master out",
+    first: 'systemctl stop dcos-etcd on all masters',
+  },
+  {
+    top: '/dcos',
+    whose: "DC/OS' users and secrets",
+    first: 'stop what reads them: dcos-bouncer, dcos-vault, dcos-ca on all masters',
+  },
+]
+
+/** Schedulers of SDK services keep their state here (dcos-commons `CuratorUtils`). */
+const serviceOf = /^\/dcos-service-([^/]+)/
+
+export interface LiveWarning {
+  readonly path: ByteString
+  readonly whose: string
+  /** What to stop before the restore. */
+  readonly first: string
+}
+
+/** Running services that write at, above or below this path. */
+export function liveAt(target: ByteString, below: Iterable<ByteString>): readonly LiveWarning[] {
+  const found: LiveWarning[] = live
+    .filter(({ top }) => isAtOrBelow(target, top) || isAtOrBelow(top, target))
+    .map(({ top, whose, first }) => ({ path: top, whose, first }))
+  const services = new Set<string>()
+  for (const path of [target, ...below]) {
+    const name = serviceOf.exec(path)?.[1]
+    if (name) services.add(name)
+  }
+  for (const name of [...services].sort()) {
+    const path = `${serviceTop}${name}`
+    found.push({ path, whose: `the state of the service ${name}`, first: `stop the scheduler of ${name} in Marathon` })
+  }
+  return found
+}

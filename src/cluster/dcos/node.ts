@@ -1,0 +1,150 @@
+// Asks a node for its version, role, identity and units, with one script.
+import { isIPv4 } from 'node:net'
+import { z } from 'zod'
+import { addressesCommand } from '../../base/addresses-command.ts'
+import type { Ending } from '../../base/errors.ts'
+import { nodeBase } from '../../base/node-base.ts'
+import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
+import { version } from '../../plan/values.ts'
+import { fullDisksFunction } from './full-disks.ts'
+import { clusterIdFile, versionFile } from './master-files.ts'
+import { readSaid, sayFunction } from './said.ts'
+import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot.ts'
+import { units } from './units.ts'
+import { activePackagesScript } from './upgrade-script.ts'
+
+/** dcos/dcos pkgpanda: a package swap that was cut off leaves one of these. For scripts with a `say`. */
+export const brokenSwapScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
+[ -e /opt/mesosphere/active ] || say swap 'active is missing'`
+
+export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
+
+/** It is the operator's script, and often asks a metadata service. Below the limit of a login's script. */
+export const detectIpTimeoutSeconds = 20
+
+/** Many guides take the last word of `ip route get`, which is `0` since iproute2 appends "uid 0". */
+export const sayNoAddress = (printed: string | undefined): string =>
+  printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
+
+/** dcos/dcos: upgrades replace `/opt/mesosphere` and keep `/var/lib/dcos`. */
+export const nodeScript = `
+${sayFunction}
+# KILL goes to the whole process group: a child that is left would keep the output open.
+{ detected=$(timeout -s KILL ${detectIpTimeoutSeconds} ${detectIpFile} </dev/null); } 2>/dev/null
+if [ $? -eq 137 ]; then say detect_ip_hangs yes; else say detect_ip "$detected"; fi
+say addresses "$(${addressesCommand})"
+say roles "$(ls /etc/mesosphere/roles 2>/dev/null)"
+say cluster_id "$(cat /${clusterIdFile} 2>/dev/null)"
+say version "$(cat /${versionFile} 2>/dev/null)"
+say packages "$(${activePackagesScript})"
+${brokenSwapScript}
+set -- ${units.mesosMaster} ${units.agent} ${units.publicAgent}
+for state in $(systemctl is-active "$@" 2>/dev/null); do
+  case $state in active) active="$active $1" ;; activating) starting="$starting $1" ;; esac
+  shift
+done
+say units "$active"
+say starting "$starting"
+{ read -r unit place <${nodeBase}/last && [ -d "${nodeBase}/$place" ] && [ ! -f "${nodeBase}/$place/exit" ] && echo step=open; } 2>/dev/null
+${scheduledRebootScript}
+${fullDisksFunction}
+echo full=$(fullDisks)
+`
+
+export interface NodeStatus {
+  /** The output of detect_ip; undefined if an interrupted upgrade has removed the program. */
+  readonly detectIp: string | undefined
+  readonly detectIpHangs?: true
+  readonly addresses: readonly string[]
+  readonly roles: readonly string[]
+  readonly clusterId: string | undefined
+  readonly version: string | undefined
+  /** SHA-256 of the ids of its active packages. */
+  readonly packages: string | undefined
+  /** The trace of an interrupted package swap by pkgpanda, if there is one. */
+  readonly brokenSwap: string | undefined
+  readonly activeUnits: readonly string[]
+  /** No Mesos runs there, and systemd does not try to start it. */
+  readonly isStopped: boolean
+  /** Told here, so that `check` needs no second script on healthy agents. */
+  readonly hasFullDisk?: true
+  /** Its last step has no result: it still runs, or was cut off. Only root can tell. */
+  readonly hasOpenStep?: true
+  readonly reboots?: readonly ScheduledReboot[]
+}
+
+/** Templates for AWS and Azure add `aws`, `aws_master` and others, which DC/OS itself ignores (dcos/dcos dcos_installer/upgrade.py). */
+const roleNames: readonly string[] = ['master', 'slave', 'slave_public']
+
+const versionFormat = z.object({ version })
+
+/** Ignores unknown lines. */
+export function readNode(output: string): NodeStatus {
+  const said = readSaid(output)
+  const { value, words } = said
+  const reboots = parseScheduledReboots(said)
+  return {
+    detectIp: value('detect_ip'),
+    ...(value('detect_ip_hangs') !== undefined && { detectIpHangs: true }),
+    addresses: words('addresses'),
+    roles: words('roles').filter(role => roleNames.includes(role)),
+    clusterId: value('cluster_id'),
+    version: readVersion(value('version')),
+    packages: value('packages'),
+    brokenSwap: value('swap'),
+    activeUnits: words('units'),
+    isStopped: words('units').length + words('starting').length === 0,
+    ...(value('step') === 'open' && { hasOpenStep: true }),
+    ...(value('full') !== undefined && { hasFullDisk: true }),
+    ...(reboots.length > 0 && { reboots }),
+  }
+}
+
+/** DC/OS runs detect_ip when its services start, so nothing may be restarted on such a node. */
+export const describeHangingDetectIp = (node: string): Ending => ({
+  what: `${detectIpFile} on ${node} did not end within ${detectIpTimeoutSeconds} s`,
+  next: [`log in to ${node} and see what it waits for:  sh -x ${detectIpFile}`],
+})
+
+/** The version in a dcos-version.json; undefined for anything else. */
+export function readVersion(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined
+  try {
+    return versionFormat.parse(JSON.parse(text)).version
+  } catch {
+    return undefined
+  }
+}
+
+export interface ExpectedNode {
+  readonly name: string
+  readonly address: string
+  readonly role: 'master' | 'agent'
+  readonly clusterId: string
+  /** Role and cluster id may be missing, but not be others. */
+  readonly mayBeEmpty?: boolean
+}
+
+/**
+ * Empty if this is the expected machine. After an interrupted upgrade detect_ip is missing, and the
+ * node's own addresses count. An agent may lack a cluster id, but never have another one.
+ */
+export function identityProblems(node: NodeStatus, meant: ExpectedNode): readonly string[] {
+  const wrong: string[] = []
+  const isAddress =
+    node.detectIp === undefined ? node.addresses.includes(meant.address) : node.detectIp === meant.address
+  if (!isAddress && node.detectIp !== undefined && !isIPv4(node.detectIp))
+    wrong.push(`its ${detectIpFile} prints ${sayNoAddress(node.detectIp)}`)
+  else if (!isAddress)
+    wrong.push(`its address is ${node.detectIp ?? (node.addresses.join(' ') || 'unknown')}, not ${meant.address}`)
+  const roles = meant.role === 'master' ? ['master'] : ['slave', 'slave_public']
+  const [own, ...others] = node.roles
+  if (own === undefined ? !meant.mayBeEmpty : others.length > 0 || !roles.includes(own)) {
+    wrong.push(`its DC/OS role is ${node.roles.join(' and ') || 'none'}, not ${meant.role}`)
+  }
+  const mayLackId = (meant.role === 'agent' || meant.mayBeEmpty) && node.clusterId === undefined
+  if (node.clusterId !== meant.clusterId && !mayLackId) {
+    wrong.push(`its cluster id is ${node.clusterId ?? 'missing'}, not ${meant.clusterId}`)
+  }
+  return wrong
+}

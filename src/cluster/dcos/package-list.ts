@@ -1,0 +1,42 @@
+// Finds out which packages a dcos_install.sh installs. They contain the cluster's configuration.
+import { z } from 'zod'
+import { Failed } from '../../base/errors.ts'
+import { webUrl } from '../../plan/values.ts'
+import { hashPackageIds } from './upgrade-script.ts'
+
+/** The script writes each flag with a here-document (dcos/dcos gen/build_deploy/bash.py, gen/cloud-config.yaml). */
+function readSetupFlag(script: string, name: string): string | undefined {
+  const lines = script.split('\n')
+  const at = lines.findIndex(line => line.startsWith('cat <<') && line.endsWith(`/etc/mesosphere/setup-flags/${name}"`))
+  return at < 0 ? undefined : lines[at + 1]?.trim()
+}
+
+/**
+ * Returns the SHA-256 of their ids, as in `NodeStatus`. `url` is that of the script.
+ * @throws Failed if the script names no list, or the list can't be read; what `download` throws
+ */
+export async function readInstalledPackages(
+  script: string,
+  url: string,
+  download: (url: string) => Promise<string>,
+): Promise<string> {
+  // Up to 1.10.4, the list itself is in the script.
+  const inline = readSetupFlag(script, 'cluster-packages.json')
+  if (inline !== undefined) return hashList(inline, `the list in ${url}`)
+  const id = readSetupFlag(script, 'cluster-package-list')
+  if (!id || !/^\w{1,128}$/.test(id)) throw new Failed(`${url} names no package list`)
+  // Where the node will look (pkgpanda/actions.py). A file: URL can't be seen from elsewhere.
+  const repository = webUrl.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
+  const listUrl = `${repository}/package_lists/${id}.package_list.json`
+  return hashList(await download(listUrl), listUrl)
+}
+
+const packageIds = z.array(z.string().regex(/^\S+--\S+$/)).min(1)
+
+function hashList(text: string, name: string): string {
+  try {
+    return hashPackageIds(packageIds.parse(JSON.parse(text)))
+  } catch {
+    throw new Failed(`${name} is not a list of packages`)
+  }
+}

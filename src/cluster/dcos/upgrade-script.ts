@@ -1,0 +1,80 @@
+// Fetches a node upgrade script and reads its versions (dcos/dcos dcos_installer/upgrade.py).
+import { createHash } from 'node:crypto'
+import { Failed } from '../../base/errors.ts'
+import { withoutCredentials } from '../../base/without-credentials.ts'
+
+export interface ScriptVersions {
+  readonly from: string
+  readonly to: string
+}
+
+/** Undefined if this is not a node upgrade script. */
+export function versionsOfScript(text: string): ScriptVersions | undefined {
+  const match = /Expecting to upgrade DC\/OS from (\S+) to (\S+?)\.(?=["'\s]|$)/m.exec(text)
+  const [, from, to] = match ?? []
+  return from && to ? { from, to } : undefined
+}
+
+/** In the order of `activePackagesScript`; undefined if the script names none. */
+export function packagesOfScript(text: string): string | undefined {
+  const [, words] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
+  const ids = words?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
+  return ids.length > 0 ? hashPackageIds(ids) : undefined
+}
+
+/** Prints the SHA-256 of the ids of the active packages, one in a line (dcos/dcos pkgpanda). */
+export const activePackagesScript =
+  "readlink /opt/mesosphere/active/* 2>/dev/null | sed 's,.*/,,' | LC_ALL=C sort | sha256sum | cut -d ' ' -f 1"
+
+/** Returns what `activePackagesScript` prints on a node with exactly these packages. */
+export const hashPackageIds = (ids: readonly string[]): string =>
+  createHash('sha256')
+    .update(`${ids.toSorted().join('\n')}\n`)
+    .digest('hex')
+
+interface Runs {
+  run(
+    script: string,
+    options: {
+      readonly purpose: string
+      readonly as: 'login'
+      readonly args: readonly string[]
+      readonly timeoutMs: number
+    },
+  ): Promise<{ readonly exit: number; readonly stdout: string; readonly stderr: string }>
+}
+
+const fetchTimeoutMs = 60_000
+
+/** Fetched by a node, since a workstation often can't reach the bootstrap server. */
+export const fetchScript = (host: Runs, url: string): Promise<string> =>
+  fetchThrough(host, 'curl -fsSL --max-time 50 "$1"', url)
+
+/** SHA-256 (hex) of what a node downloads from this address. */
+export async function fetchScriptDigest(host: Runs, url: string): Promise<string> {
+  const said = await fetchThrough(
+    host,
+    // 1 GB of memory, whatever a server sends.
+    'ulimit -v 1000000; script=$(curl -fsSL --max-time 50 "$1" | base64 -w0) && [ -n "$script" ] && printf %s "$script" | base64 -d | sha256sum',
+    url,
+  )
+  return said.trim().split(/\s/)[0] ?? ''
+}
+
+async function fetchThrough(host: Runs, script: string, url: string): Promise<string> {
+  const ran = await host.run(script, {
+    purpose: 'downloading a script',
+    as: 'login',
+    args: [url],
+    timeoutMs: fetchTimeoutMs,
+  })
+  if (ran.exit !== 0)
+    throw new Failed(`can't fetch ${withoutCredentials(url)}: ${ran.stderr.trim() || `exit ${ran.exit}`}`)
+  return ran.stdout
+}
+
+/** DC/OS docs 1.10 to 2.2, in-place upgrade of agents: Docker must not load DC/OS' libltdl. */
+export const beforeAgentUpgrade = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
+
+/** Where pkgpanda unpacks packages, a folder for each id. */
+export const packagesFolder = '/opt/mesosphere/packages'

@@ -1,0 +1,64 @@
+// Finds the host of an agent id that Mesos has forgotten, in journals and backups.
+import { z } from 'zod'
+import { parseRegistry } from '../../clients/mesos/registry.ts'
+import { listRuns, runsFolder } from '../../engine/runs.ts'
+import type { LostAgent } from '../../formats/replicated-log/registry.ts'
+import { collected } from '../../store/bytes.ts'
+import type { Manifest } from '../../store/manifest.ts'
+import { openObject } from '../../store/open-object.ts'
+import { decrypterFor } from '../config/identity-file.ts'
+import { largestAnswer, type World } from '../context/world.ts'
+import { catalogOf } from './newest-backup.ts'
+
+/** Addresses by id. */
+type Hosts = ReadonlyMap<string, string>
+
+const agentList = z.array(z.object({ address: z.string(), id: z.string() }))
+const plannedAgents = z.object({
+  ask: z.literal('as-before'),
+  baseline: z.object({ agents: agentList, otherAgents: agentList.default([]) }),
+})
+
+/** From upgrades, restarts and drains that ran on this workstation. */
+export async function hostsInJournals({ file }: World): Promise<Hosts> {
+  const runs = await listRuns(runsFolder(process.env, file.cluster.name))
+  const parts = runs.flatMap(run => ('state' in run ? run.state.plan.stages.flatMap(stage => stage.parts) : []))
+  const gates = parts.flatMap(part => (part.kind === 'rolling' ? part.lanes.flatMap(lane => lane.parts) : [part]))
+  const known = gates.flatMap(part => {
+    const plan = part.kind === 'gate' ? plannedAgents.safeParse(part.check).data : undefined
+    return plan ? [...plan.baseline.agents, ...plan.baseline.otherAgents] : []
+  })
+  return new Map(known.map(({ id, address }) => [id, address]))
+}
+
+/**
+ * From the newest signed backup before each agent was lost. Unsigned ones could name a wrong host.
+ * @param identity decrypts backups; without it encrypted ones are skipped
+ */
+export async function hostsInBackups(
+  world: World,
+  agents: readonly LostAgent[],
+  identity: string | undefined,
+): Promise<Hosts> {
+  const hosts = new Map<string, string>()
+  let unknown = agents
+  for await (const seen of (await catalogOf(world)).newestFirst()) {
+    if (unknown.length === 0) break
+    if (seen.is !== 'whole' || seen.signed.by !== 'trusted') continue
+    const { manifest } = seen
+    const wanted = unknown.filter(({ since }) => manifest.started < since)
+    if (wanted.length === 0) continue
+    for (const { id, hostname } of await agentsInBackup(world, manifest, identity)) hosts.set(id, hostname)
+    unknown = unknown.filter(agent => !wanted.includes(agent))
+  }
+  return hosts
+}
+
+async function agentsInBackup(world: World, manifest: Manifest, identity: string | undefined) {
+  const object = manifest.objects.find(({ content }) => content.kind === 'mesos-registry')
+  if (!object || (object.name.endsWith('.age') && identity === undefined)) return []
+  const place = { store: await world.store(), cluster: world.file.cluster.name, backup: manifest.backup }
+  const decrypt = identity === undefined ? undefined : await decrypterFor(identity)
+  const body = await collected(openObject(place, object, decrypt), largestAnswer)
+  return parseRegistry(JSON.parse(body.toString('utf8'))).agents
+}

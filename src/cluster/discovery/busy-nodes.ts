@@ -1,0 +1,60 @@
+// Finds the running steps that matter before an agent goes down, without asking every agent each time.
+import type { NodeName } from '../../plan/types.ts'
+import { masterNames, type World } from '../context/world.ts'
+import { nodesWithOpenStep } from './node.ts'
+import { findRunningSteps, type StepOnNode } from './running-steps.ts'
+import { someAgents } from './some-agents.ts'
+import { readWatchedAgents, updateWatchedAgents } from './watched-agents.ts'
+
+/** A run holds the lock, so no other run starts a step meanwhile: a node that has none is not asked again. */
+interface Memory {
+  /** By node: the step that it ran when it last answered. */
+  readonly steps: Map<NodeName, StepOnNode>
+  /** Nodes that still owe an answer, and whether a run is known to have left something there. */
+  readonly unanswered: Map<NodeName, boolean>
+}
+
+const memories = new WeakMap<World['hosts'], Memory>()
+
+export interface BusyNodes {
+  readonly steps: readonly StepOnNode[]
+  /** Agents that may still have a step of a run, and can't be asked. */
+  readonly unknown: readonly NodeName[]
+}
+
+/**
+ * Asks the masters, the sampled agents, and agents that are known for a step, each until it has said that none runs.
+ * @param agents `again`: also asked, since this run may have left a step there. `up`: others are asked once they are up
+ */
+export async function findBusyNodes(
+  world: World,
+  agents: { readonly again: readonly NodeName[]; readonly up: ReadonlySet<NodeName> },
+): Promise<BusyNodes> {
+  const masters = masterNames(world)
+  const memory = memories.get(world.hosts) ?? { steps: new Map(), unanswered: await likelyBusy(world) }
+  memories.set(world.hosts, memory)
+  const { steps: known, unanswered } = memory
+  for (const node of agents.again) unanswered.set(node, true)
+  const open = [...known.keys()]
+  const asked = [...new Set([...unanswered.keys(), ...open])].filter(
+    node => masters.includes(node) || (agents.up.has(node) && world.nodes.has(node)),
+  )
+  const { steps, unknown } = await findRunningSteps(world, asked)
+  for (const node of asked.filter(node => !unknown.some(each => each.node === node))) {
+    known.delete(node)
+    unanswered.delete(node)
+  }
+  for (const step of steps) known.set(step.node, step)
+  const add = steps.flatMap(({ node }) => (masters.includes(node) || open.includes(node) ? [] : [node]))
+  if (add.length > 0) await updateWatchedAgents(world, { add })
+  return { steps: [...known.values()], unknown: asked.filter(node => unanswered.get(node) && !known.has(node)) }
+}
+
+async function likelyBusy(world: World): Promise<Memory['unanswered']> {
+  const [{ agents }, watched] = await Promise.all([someAgents(world), readWatchedAgents(world)])
+  const masters = masterNames(world)
+  return new Map([
+    ...[...agents.map(({ name }) => name), ...masters].map(node => [node, false] as const),
+    ...[...watched, ...nodesWithOpenStep(world)].map(node => [node, !masters.includes(node)] as const),
+  ])
+}

@@ -1,0 +1,34 @@
+// Until when the certificate is valid that a port of a node presents.
+
+import { once } from 'node:events'
+import { connect } from 'node:tls'
+import { because, ifThere } from '../../base/errors.ts'
+import { blamingCarrier } from '../../clients/ssh/carriers.ts'
+import { NodeError, PortClosed } from '../../clients/ssh/errors.ts'
+import type { NodeName } from '../../plan/types.ts'
+import type { World } from '../context/world.ts'
+
+const port = 443
+const timeoutMs = 10_000
+
+/**
+ * Of Admin Router, through the SSH connection. Nothing is sent over it, so nobody has to be trusted for it.
+ * @returns or why there is none. @throws only where the node can't be reached
+ */
+export async function adminRouterCertificate({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<Date | string> {
+  const host = await hosts.host(node)
+  const socket = await ifThere(host.connect(port, { timeoutMs }), error => error instanceof PortClosed)
+  if (!socket) return `nothing listens on port ${port}`
+  const secured = connect({ socket, rejectUnauthorized: false })
+  try {
+    await blamingCarrier(socket, once(secured, 'secureConnect', { signal: AbortSignal.timeout(timeoutMs) }))
+    const { valid_to: until } = secured.getPeerCertificate()
+    return new Date(until)
+  } catch (error) {
+    if (error instanceof NodeError) throw error
+    return `port ${port} speaks no TLS: ${because(error)}`
+  } finally {
+    secured.destroy()
+    socket.destroy()
+  }
+}

@@ -1,0 +1,54 @@
+// Estimates the time for one node: from earlier runs on this host, else from the time limits.
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { timeLeft } from '../../cli/progress/time-left.ts'
+import { readJournal } from '../../engine/journal-file.ts'
+import { runsFolder } from '../../engine/runs.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { rollingsOf } from '../../plan/estimate.ts'
+import type { Estimate, NodeName, PartId, Rolling } from '../../plan/types.ts'
+
+/** `onlyChecked`: nodes whose work is done already. */
+export async function withEstimates(
+  plan: DcosPlan,
+  onlyChecked: ReadonlySet<NodeName> = new Set(),
+  folder = runsFolder(process.env, plan.cluster.name),
+): Promise<DcosPlan> {
+  const measured = await measuredIn(folder, plan)
+  const estimates = rollingsOf(plan).map(
+    (rolling): Estimate => ({
+      of: rolling.id,
+      nodes: rolling.lanes.filter(({ node }) => !onlyChecked.has(node)).length,
+      ...(measured.get(rolling.id) ?? { each: guess(rolling, plan.runbook) }),
+    }),
+  )
+  return { ...plan, estimates }
+}
+
+/** Limits leave room for a bad day. A restart downloads and unpacks nothing. */
+function guess({ lanes: [first] }: Rolling, runbook: string): number {
+  const limits = (first?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
+  return Math.round(Math.max(0, ...limits) / (runbook === 'upgrade' ? 3 : 8))
+}
+
+type Measured = Pick<Estimate, 'each' | 'run'>
+
+/** From the newest run of the same kind that finished such a node. A journal that can't be read stops no plan. */
+async function measuredIn(folder: string, plan: DcosPlan): Promise<ReadonlyMap<PartId, Measured>> {
+  const measured = new Map<PartId, Measured>()
+  const rollings = rollingsOf(plan)
+  for (const run of (await readdir(folder).catch(() => [])).toSorted().toReversed()) {
+    if (measured.size === rollings.length) break
+    const records = await readJournal(join(folder, run)).catch(() => [])
+    const first = records[0]?.event
+    if (first?.event !== 'run-started') continue
+    if (first.plan.runbook !== plan.runbook || first.plan.cluster.id !== plan.cluster.id) continue
+    const times = timeLeft()
+    for (const { at, event } of records) times.hear({ ...event, at })
+    for (const { id } of rollings) {
+      const each = times.measured(id)
+      if (each !== undefined && !measured.has(id)) measured.set(id, { each: Math.max(0, Math.round(each)), run })
+    }
+  }
+  return measured
+}

@@ -1,0 +1,28 @@
+// Asks one node after another until one answers.
+import { setTimeout as pause } from 'node:timers/promises'
+import { because } from '../../base/errors.ts'
+import type { NodeName } from '../../plan/types.ts'
+
+/** Milliseconds before the next node is asked too. One that is down is silent for much longer. */
+const headStartMs = 1000
+
+/** @throws AggregateError with every node's error if none answers */
+export async function firstThatAnswers<T>(nodes: readonly NodeName[], ask: (node: NodeName) => Promise<T>): Promise<T> {
+  const asked: Promise<T>[] = []
+  for (const node of nodes) {
+    asked.push(ask(node))
+    const any = Promise.any(asked).then(
+      answer => ({ answer }),
+      () => undefined,
+    )
+    const first = await Promise.race([any, pause(headStartMs, undefined, { ref: false })])
+    if (first) return first.answer
+  }
+  try {
+    return await Promise.any(asked)
+  } catch (error) {
+    const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error]
+    const said = [...new Set(errors.map(because))]
+    throw new AggregateError(errors, `none of ${nodes.join(', ')} answers: ${said.join('; ')}`)
+  }
+}

@@ -1,0 +1,6 @@
+// Reads a master's metrics.
+import { masterHealth } from '../../clients/mesos/master.ts'
+import { sharedAnswer } from './shared-answer.ts'
+
+/** Mesos answers `/metrics/snapshot` twice a second (libprocess, metrics.cpp). */
+export const healthOf = sharedAnswer(masterHealth, 500)

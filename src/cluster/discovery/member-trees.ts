@@ -1,0 +1,134 @@
+// Reads the trees of ZooKeeper's members at one zxid from their files, and compares them.
+import { because } from '../../base/errors.ts'
+import { counted, listAll } from '../../base/text/list-some.ts'
+import { higherZxid } from '../../formats/zookeeper/choose-files.ts'
+import { diffStates, type ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
+import type { DataTree } from '../../formats/zookeeper/large-state.ts'
+import { type LoadedTree, loadTree } from '../../formats/zookeeper/loaded-tree.ts'
+import {
+  isMajority,
+  type MemberComparison,
+  type MemberGroup,
+  type NotCompared,
+  sortGroups,
+} from '../../plan/facts/member-comparison.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { listVoters } from '../context/kind.ts'
+import type { World } from '../context/world.ts'
+import { holdInMemory, hotCopy } from './zookeeper-copy.ts'
+import { serverState } from './zookeeper-server.ts'
+
+type Hosts = Pick<World, 'hosts' | 'file'>
+
+export interface TreeGroup extends MemberGroup {
+  readonly state: DataTree
+  readonly serverVersion: string | undefined
+}
+
+export interface TreeComparison extends MemberComparison {
+  /** In the order of `groups`. */
+  readonly trees: readonly TreeGroup[]
+}
+
+/** Of all members' files together. */
+const maxBytes = 2 * 1024 * 1024 * 1024
+const maxTries = 3
+
+export async function compareTrees(
+  world: Hosts,
+  names: readonly NodeName[],
+  signal?: AbortSignal,
+): Promise<TreeComparison> {
+  let wasDifferent = false
+  for (let tries = 1; ; tries++) {
+    const { comparison, isRace, zxid } = await compareOnce(world, names, signal)
+    // A snapshot that was finished after `zxid` was asked may hold later changes that nothing in it shows.
+    const mayBeFuzzy: boolean =
+      comparison.groups.length > 1 && !wasDifferent && (await askServers(world, names)).zxid !== zxid
+    if (tries === maxTries || !(isRace || mayBeFuzzy)) return comparison
+    wasDifferent ||= mayBeFuzzy
+  }
+}
+
+async function askServers(world: Hosts, names: readonly NodeName[]) {
+  const answers = await Promise.all(
+    names.map(name =>
+      serverState(world, name).then(
+        state => ({ name, ...state }),
+        (error: unknown) => ({ name, why: because(error) }),
+      ),
+    ),
+  )
+  const serving = answers.flatMap(answer => ('why' in answer ? [] : [answer]))
+  const silent: readonly NotCompared[] = answers.flatMap(answer => ('why' in answer ? [answer] : []))
+  return { serving, silent, zxid: serving.map(({ zxid }) => zxid).reduce(higherZxid, 0n) }
+}
+
+async function compareOnce(world: Hosts, names: readonly NodeName[], signal: AbortSignal | undefined) {
+  const { serving, silent, zxid } = await askServers(world, names)
+  const copies = await Promise.all(
+    serving.map(async ({ name, version }) => {
+      const load = async (): Promise<LoadedTree> => {
+        const tar = await hotCopy(world, name, signal, version?.startsWith('3.4.'))
+        return loadTree(await holdInMemory(tar, maxBytes / serving.length), zxid)
+      }
+      return { name, version, ...(await load().catch((error: unknown) => ({ why: because(error), isRace: false }))) }
+    }),
+  )
+  const unread = copies.flatMap(copy => ('why' in copy ? [copy] : []))
+  const found: (TreeGroup & { readonly members: NodeName[] })[] = []
+  for (const copy of copies) {
+    if ('why' in copy) continue
+    const { name, state, version } = copy
+    const same = await findSame(found, state)
+    if (same) same.members.push(name)
+    else found.push({ members: [name], znodes: state.totals.znodes, state, serverVersion: version })
+  }
+  const voters = listVoters(world)
+  const trees = sortGroups(found, voters)
+  const [first, ...others] = trees
+  const comparison: TreeComparison = {
+    trees,
+    groups: trees.map(({ members }) => members),
+    hasMajority: isMajority(first, voters),
+    differences: first ? await Promise.all(others.map(other => formatDifferences(other, first))) : [],
+    notCompared: [...silent, ...unread.map(({ name, why }) => ({ name, why }))],
+  }
+  return { comparison, zxid, isRace: unread.some(({ isRace }) => isRace) }
+}
+
+async function findSame<G extends TreeGroup>(groups: readonly G[], state: DataTree): Promise<G | undefined> {
+  for (const group of groups) if (await isSameTree(group.state, state)) return group
+  return undefined
+}
+
+async function isSameTree(one: DataTree, other: DataTree): Promise<boolean> {
+  for await (const _ of listDifferences(one, other)) return false
+  return true
+}
+
+/**
+ * Each server keeps /zookeeper by itself. 3.4 may replay the pzxid and cversion of a parent differently
+ * on each member (ZOOKEEPER-3249), so of the stat only the last write counts.
+ */
+async function* listDifferences(one: DataTree, other: DataTree): AsyncGenerator<ZnodeDifference> {
+  for await (const difference of diffStates(one, other, key => !/^\/zookeeper(\/|$)/.test(key))) {
+    const { change, before, after } = difference
+    if (change !== 'stat' || before?.mzxid !== after?.mzxid) yield difference
+  }
+}
+
+async function formatDifferences(odd: TreeGroup, first: TreeGroup): Promise<string> {
+  const kinds = new Map<string, { count: number; readonly example: string }>()
+  for await (const { change, path } of listDifferences(first.state, odd.state)) {
+    const kind = change === 'deleted' ? 'missing' : change === 'created' ? 'extra' : 'changed'
+    const seen = kinds.get(kind) ?? { count: 0, example: path }
+    seen.count++
+    kinds.set(kind, seen)
+  }
+  const parts = [...kinds].map(
+    ([kind, { count, example }]) => `${counted(count, `${kind} znode`)} (${example}${count > 1 ? ', …' : ''})`,
+  )
+  const verb = odd.members.length === 1 ? 'differs' : 'differ'
+  return `${listAll(odd.members)} ${verb} from ${listAll(first.members)}: ${parts.join(', ')}`
+}

@@ -1,0 +1,112 @@
+// Lists unreachable agents, their hosts, and whether those have new ids now.
+
+import { because, Failed } from '../../base/errors.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
+import { registryOf } from '../../clients/mesos/registry.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import type { LostAgent } from '../../formats/replicated-log/registry.ts'
+import { isAddress } from '../../plan/facts/node-name.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { plainName } from '../../plan/values.ts'
+import type { World } from '../context/world.ts'
+import { hostsInBackups, hostsInJournals } from './agent-hosts.ts'
+import { leadingMesos, nameOfAgent, readAgents } from './mesos-leader.ts'
+
+export interface AgentHost {
+  readonly node: NodeName
+  readonly address: string
+}
+
+export interface UnreachableAgent extends LostAgent {
+  readonly host: AgentHost | { readonly unknown: string }
+  /** The current id of its host, whose disk was wiped or replaced. */
+  readonly newId: string | undefined
+}
+
+/** @throws DcosctlError REFUSED if no master leads with a recovered registry */
+export async function unreachableAgents(world: World, identity?: string): Promise<readonly UnreachableAgent[]> {
+  const { unreachable } = await registryOf(await leadingMesos(world))
+  if (unreachable.length === 0) return []
+  const [{ agents }, { known, why }] = await Promise.all([readAgents(world), remembered(world, unreachable, identity)])
+  return unreachable.map(lost => {
+    const address = known.get(lost.id)
+    if (address === undefined || !isAddress(address)) {
+      const unknown = why ?? 'no upgrade from this host and no signed backup names it'
+      return { ...lost, host: { unknown }, newId: undefined }
+    }
+    const node = nameOfAgent(world, { id: lost.id, address })
+    return {
+      ...lost,
+      host: { node, address },
+      newId: agents.find(now => now.standing === 'active' && now.address === address)?.id,
+    }
+  })
+}
+
+/** One whose host is not known goes by its id. */
+export const nameOfLostAgent = ({ id, host }: UnreachableAgent): NodeName =>
+  'node' in host ? host.node : plainName(id)
+
+/** The unreachable agents that nobody has drained. */
+export const findLostAgents = async (
+  world: World,
+): Promise<readonly { readonly node: NodeName; readonly id: string }[]> =>
+  (await unreachableAgents(world))
+    .filter(({ deactivated }) => !deactivated)
+    .map(agent => ({ node: nameOfLostAgent(agent), id: agent.id }))
+
+interface Remembered {
+  readonly known: ReadonlyMap<string, string>
+  /** Why the backups could not be read. */
+  readonly why?: string
+}
+
+/** Remembered, since gates ask every few seconds and the store may be slow. */
+const answers = new WeakMap<World['hosts'], Map<string, Promise<Remembered>>>()
+
+function remembered(world: World, lost: readonly LostAgent[], identity: string | undefined): Promise<Remembered> {
+  const asked = answers.get(world.hosts) ?? new Map<string, Promise<Remembered>>()
+  answers.set(world.hosts, asked)
+  const key = [identity, ...lost.map(({ id }) => id)].join()
+  const answer = asked.get(key) ?? ask(world, lost, identity)
+  asked.set(key, answer)
+  return answer
+}
+
+async function ask(world: World, lost: readonly LostAgent[], identity: string | undefined): Promise<Remembered> {
+  const known = await hostsInJournals(world)
+  const others = lost.filter(({ id }) => !known.has(id))
+  if (others.length === 0) return { known }
+  try {
+    const more = await withTimeLimit(storeTimeoutMs, hostsInBackups(world, others, identity), late)
+    return { known: new Map([...known, ...more]) }
+  } catch (error) {
+    return { known, why: because(error) }
+  }
+}
+
+/** A store that does not answer must not block a health check. */
+const storeTimeoutMs = 20_000
+
+const late = () => new Failed(`the backups can't be read within ${storeTimeoutMs / 1000} s`)
+
+/** `a2 has the new id …-S7; its old id …-S2 has been unreachable since 2026-11-20T02:11Z`. */
+export function sayUnreachable({ id: itsId, since, host, newId }: UnreachableAgent): string {
+  const id = plainName(itsId)
+  const when = `unreachable since ${since.slice(0, 16)}Z`
+  if ('unknown' in host) return `${id} on an unknown host is ${when}`
+  return newId === undefined
+    ? `${host.node} (${id}) is ${when}`
+    : `${host.node} has the new id ${plainName(newId)}; its old id ${id} is ${when}`
+}
+
+/** What to type; undefined if their hosts should come back. */
+export function forgetAdvice(lost: readonly UnreachableAgent[]): string | undefined {
+  const replaced = lost.find(({ newId }) => newId !== undefined)
+  const stranger = lost.find(({ host }) => 'unknown' in host)
+  if (replaced)
+    return `if its disk was wiped or replaced, remove the old id:  dcosctl agent forget ${quoteIfNeeded(replaced.id)}`
+  return (
+    stranger && `if that agent is gone for good, remove its id:  dcosctl agent forget ${quoteIfNeeded(stranger.id)}`
+  )
+}

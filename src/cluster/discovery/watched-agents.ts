@@ -1,0 +1,34 @@
+// Remembers on this host the agents on which a run has left something: a running step, or an old version.
+// A large cluster has too many to ask them all each time.
+import { z } from 'zod'
+import { because } from '../../base/errors.ts'
+import type { NodeName } from '../../plan/types.ts'
+import { nodeName } from '../../plan/values.ts'
+import { HistoryFile } from '../context/history-file.ts'
+import type { World } from '../context/world.ts'
+
+const watched = new HistoryFile(
+  'watched-agents.jsonl',
+  z.object({ at: z.string(), agents: z.array(nodeName) }),
+  1024 * 1024,
+)
+
+/** Those that Mesos no longer lists may be among them. */
+export const readWatchedAgents = async ({ file }: Pick<World, 'file'>): Promise<readonly NodeName[]> =>
+  (await watched.read(process.env, file.cluster.name)).at(-1)?.agents ?? []
+
+/** Adds and removes agents. It is only a hint, so a failure is a warning. */
+export async function updateWatchedAgents(
+  world: Pick<World, 'file'>,
+  { add, remove = [] }: { readonly add: readonly NodeName[]; readonly remove?: readonly NodeName[] },
+): Promise<void> {
+  try {
+    const before = await readWatchedAgents(world)
+    const removed = new Set(remove)
+    const agents = [...new Set([...before.filter(name => !removed.has(name)), ...add])]
+    if (agents.join() === before.join()) return
+    await watched.record(process.env, world.file.cluster.name, { at: new Date().toISOString(), agents })
+  } catch (error) {
+    process.emitWarning(`\`dcosctl status\` may not name all agents that need attention: ${because(error)}`)
+  }
+}

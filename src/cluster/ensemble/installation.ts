@@ -1,0 +1,113 @@
+// Reads how a ZooKeeper server is set up on its host: its settings, members, id and folders.
+import { resolve } from 'node:path/posix'
+import { Failed } from '../../base/errors.ts'
+import { endOfOutput } from '../../clients/ssh/errors.ts'
+import type { Host } from '../../clients/ssh/host.ts'
+import { outputOf } from '../../clients/ssh/output-of.ts'
+import {
+  isEveryAddress,
+  parseProperties,
+  type ServerLine,
+  serverLines,
+  type ZooSettings,
+} from '../../formats/zookeeper/zoo-cfg.ts'
+import type { EnsembleMember } from '../config/schema.ts'
+import { type HostProcesses, processesScript, readProcesses, type ServerProcess } from './processes.ts'
+
+/** `login` while a password for sudo must not be sent yet. */
+export type Asker = 'root' | 'login'
+
+export interface ServerSetup {
+  readonly config: string
+  readonly dynamicConfig: string | undefined
+  readonly settings: ZooSettings
+  /** None for a standalone server. */
+  readonly servers: readonly ServerLine[]
+  readonly myid: number | undefined
+  readonly dataDir: string
+  readonly dataLogDir: string
+  /** Undefined if it has only a port for TLS. */
+  readonly clientPort: number | undefined
+  /** If it listens on one address alone. */
+  readonly clientHost: string | undefined
+}
+
+export class UnreadableSettings extends Failed {}
+
+const timeoutMs = 30_000
+
+export const processesOn = async (host: Host, as: Asker): Promise<HostProcesses> =>
+  readProcesses(await outputOf(host, 'looking for ZooKeeper', processesScript, { as, timeoutMs }))
+
+interface Source extends Pick<ServerProcess, 'user' | 'config'> {
+  /** Makes a path of the settings absolute. */
+  place(key: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
+}
+
+/** Files are read as the server's user, who chose their names. @throws UnreadableSettings */
+async function readInstallation(host: Host, as: Asker, { user, config, place }: Source): Promise<ServerSetup> {
+  const read = async (path: string): Promise<string> => {
+    const options = {
+      purpose: "reading ZooKeeper's settings",
+      as: as === 'root' ? { user } : as,
+      args: [path],
+      timeoutMs,
+    }
+    const { exit, stdout, stderr } = await host.run('exec timeout 10 head -c 1048576 <"$1"', options)
+    if (exit === 0) return stdout
+    throw new UnreadableSettings(`${path} can't be read (${endOfOutput(stderr).replace(/^.*: /s, '')})`)
+  }
+  const settings = parseProperties(await read(config))
+  const [dataDir, dataLogDir, dynamicConfig] = (['dataDir', 'dataLogDir', 'dynamicConfigFile'] as const).map(key => {
+    const path = settings.get(key)
+    return path ? place(key, path) : undefined
+  })
+  if (dataDir === undefined) throw new UnreadableSettings(`${config} names no dataDir`)
+  const listed = serverLines(dynamicConfig === undefined ? settings : parseProperties(await read(dynamicConfig)))
+  const isStandalone = listed.length <= 1 && settings.get('standaloneEnabled') !== 'false'
+  const myid = isStandalone ? undefined : Number.parseInt(await read(`${dataDir}/myid`), 10)
+  if (Number.isNaN(myid)) throw new UnreadableSettings(`${dataDir}/myid holds no number`)
+  const own = listed.find(({ id }) => isStandalone || id === myid)
+  const clientHost = own?.clientHost ?? settings.get('clientPortAddress')
+  return {
+    config,
+    dynamicConfig,
+    settings,
+    servers: isStandalone ? [] : listed,
+    myid,
+    dataDir,
+    dataLogDir: dataLogDir ?? dataDir,
+    clientPort: own?.clientPort ?? (Number(settings.get('clientPort')) || undefined),
+    clientHost: clientHost && !isEveryAddress(clientHost) ? clientHost : undefined,
+  }
+}
+
+/** @throws UnreadableSettings */
+export const installationOf = (host: Host, as: Asker, process: ServerProcess): Promise<ServerSetup> =>
+  readInstallation(host, as, { ...process, place: (_, path) => resolve(process.folder, path) })
+
+export interface MemberHost extends ServerSetup {
+  readonly addresses: readonly string[]
+  /** Undefined while it is stopped. */
+  readonly process: ServerProcess | undefined
+  /** Who runs it instead, as after `sudo zkServer.sh start`. */
+  readonly otherUser?: string | undefined
+}
+
+/** By its process, whose settings may have moved with an upgrade; while it is stopped, by the cluster file. @throws UnreadableSettings */
+export async function lookAtMember(host: Host, member: EnsembleMember, as: Asker = 'root'): Promise<MemberHost> {
+  const { addresses, processes } = await processesOn(host, as)
+  const { runAs: user, config, dataDir, dataLogDir = dataDir } = member
+  const known = { dataDir, dataLogDir, dynamicConfigFile: undefined }
+  const place: Source['place'] = (key, path) => (!path.startsWith('/') && known[key]) || resolve(config, '..', path)
+  for (const process of processes.filter(each => each.user === user)) {
+    const found = await installationOf(host, as, process).catch(ifUnreadable)
+    if (found?.clientPort === member.clientPort) return { ...found, addresses, process }
+  }
+  const otherUser = processes.find(each => each.user !== user && each.config === config)?.user
+  return { ...(await readInstallation(host, as, { user, config, place })), addresses, process: undefined, otherUser }
+}
+
+function ifUnreadable(error: unknown): undefined {
+  if (!(error instanceof UnreadableSettings)) throw error
+}

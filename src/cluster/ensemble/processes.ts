@@ -1,0 +1,92 @@
+// Finds the ZooKeeper servers that run on a host, and what has started each.
+
+import { resolve } from 'node:path/posix'
+import { addressesCommand } from '../../base/addresses-command.ts'
+
+/** dcosctl's own unit for a server that has none. */
+export const standInUnit = (port: number): string => `dcosctl-zookeeper-${port}.service`
+
+/** `servers` prints their process ids: without shells that only mention the class, and without those in containers. */
+export const serversFunction = `
+servers() {
+  for file in $(grep -lszxE 'org\\.apache\\.zookeeper\\.server\\.(quorum\\.QuorumPeerMain|ZooKeeperServerMain)' /proc/[0-9]*/cmdline); do
+    process=\${file%/*}
+    case $(tr '\\0' '\\n' <"$file" 2>/dev/null | head -n 1) in java | */java) ;; *) continue;; esac
+    if [ ! -e "$process/root" ] || [ "$process/root" -ef / ]; then echo "\${process##*/}"; fi
+  done
+}
+`
+
+/** The host's addresses, then a line for each server. Any user can start a process that looks like one: each field is base64. */
+export const processesScript = `${serversFunction}
+field() { printf ' %s' "$(head -c 262144 | base64 -w 0)"; }
+echo $(${addressesCommand})
+for pid in $(servers | head -n 10); do
+  parent=$(awk '/^PPid:/ { print $2 }' /proc/$pid/status)
+  unit=$(sed -n 's,^\\(0:\\|.*name=systemd\\):.*/\\([A-Za-z0-9][A-Za-z0-9_.@-]*\\.service\\)$,\\2,p' /proc/$pid/cgroup | head -n 1)
+  printf '%s %s' "$pid" "$parent"
+  id -un -- "$(awk '/^Uid:/ { print $2 }' /proc/$pid/status)" | field
+  cat /proc/$pid/cmdline | field
+  readlink /proc/$pid/cwd | field
+  cat /proc/$parent/comm | field
+  echo "$unit" | field
+  { [ -z "$unit" ] || { systemctl show -p MainPID "$unit"; systemctl show -p Transient "$unit"; }; } | field
+  echo
+done 2>/dev/null`
+
+export interface ServerProcess {
+  readonly pid: number
+  readonly user: string
+  readonly command: readonly string[]
+  /** Relative paths in its settings begin here. */
+  readonly folder: string
+  readonly config: string
+  /** Only one that runs nothing but this server. */
+  readonly unit: string | undefined
+  /** A program such as supervisord, which would start it again. */
+  readonly supervisor: string | undefined
+}
+
+export interface HostProcesses {
+  readonly addresses: readonly string[]
+  readonly processes: readonly ServerProcess[]
+}
+
+export function readProcesses(output: string): HostProcesses {
+  const [addresses = '', ...lines] = output.split('\n')
+  return { addresses: addresses.split(' ').filter(Boolean), processes: lines.flatMap(readProcess) }
+}
+
+const launchers = /^(systemd|init|tini|(ba|da|z|k)?sh|su|sudo|runuser|.*\.sh|)$/
+/** They start whatever people put into them. */
+const sharedUnits = /^(rc-local\.|cloud-|user@|dcosctl-)/
+
+function readProcess(line: string): readonly ServerProcess[] {
+  const [pid = '', parent, ...fields] = line.split(' ')
+  const [user, words, cwd, starter = '', unit = '', shown = ''] = fields.map(field =>
+    Buffer.from(field, 'base64').toString().trim(),
+  )
+  if (!/^\d+$/.test(pid) || !user || !words || unit.startsWith('dcosctl-drill-')) return []
+  const command = words.replace(/\0$/, '').split('\0')
+  const main = /^MainPID=(\d+)/m.exec(shown)?.[1]
+  const isLaunched = parent === '1' || launchers.test(starter)
+  // systemd knows no main process of an init script. A transient unit is gone once it has stopped.
+  const runsIt = main === pid || (main === parent && isLaunched) || /zookeeper|zk/i.test(unit)
+  const isOwn = runsIt && !sharedUnits.test(unit) && !shown.includes('Transient=yes')
+  const folder = cwd || '/'
+  return [
+    {
+      pid: Number(pid),
+      user,
+      command,
+      folder,
+      config: resolve(folder, command.at(-1) ?? ''),
+      unit: isOwn ? unit : undefined,
+      supervisor: isOwn || isLaunched ? undefined : starter,
+    },
+  ]
+}
+
+/** The value of `-DNAME=…`; the last one wins. */
+export const javaProperty = ({ command }: Pick<ServerProcess, 'command'>, name: string): string | undefined =>
+  command.findLast(word => word.startsWith(`-D${name}=`))?.slice(`-D${name}=`.length)

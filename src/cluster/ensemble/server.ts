@@ -1,0 +1,22 @@
+// How the server of a member is stopped and started, and where its data lies. Pure.
+import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
+import type { EnsembleMember } from '../config/schema.ts'
+import { type ServerProcess, standInUnit } from './processes.ts'
+
+export function zookeeperOfMember(member: EnsembleMember): ZookeeperServer {
+  const { clientPort: port, unit = standInUnit(port), runAs, dataDir, dataLogDir = dataDir, loopback = false } = member
+  return { unit, owner: runAs, port, loopback, dataDir, dataLogDir, root: dataDir, logRoot: dataLogDir }
+}
+
+/** Why a restore could not stop this process in the way that the cluster file says. */
+export function whyNotStoppable({ unit }: EnsembleMember, process: ServerProcess): string | undefined {
+  if (process.supervisor !== undefined) return `${process.supervisor} runs ZooKeeper, and would start it again at once`
+  if (process.unit === unit) return undefined
+  return `ZooKeeper runs in ${process.unit ?? 'no unit'}, and the cluster file names ${unit ?? 'none'}`
+}
+
+/** What to do about a server that does not answer. */
+export function adviseOnMember({ name, unit, runAs }: EnsembleMember): string {
+  if (unit === undefined) return `read the log of ZooKeeper on ${name}, and start it there as ${runAs}`
+  return `see why ZooKeeper is down on ${name}, and restart it:  dcosctl node exec ${name} --sudo -- 'journalctl -u ${unit} -n 20; systemctl restart --no-block ${unit}'`
+}

@@ -1,0 +1,65 @@
+// Gives a systemd unit to a server that was started by hand, so that a restore can stop and start it like any other.
+// The unit waits for the running process and passes a stop on to it. If there is none, it starts the same command again.
+
+import type { Host } from '../../clients/ssh/host.ts'
+import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
+import { outputOf } from '../../clients/ssh/output-of.ts'
+import { quote } from '../../clients/ssh/quote.ts'
+import type { EnsembleMember } from '../config/schema.ts'
+import { serversFunction, standInUnit } from './processes.ts'
+
+/** Written, read and run by the server's user alone: the command and its variables may hold passwords. */
+export const startFileOf = ({ dataDir }: EnsembleMember): string => `${dataDir}/.dcosctl-start`
+
+/** `$config` and `$dataDir` are set. zkServer.sh finds its server by the pid file. */
+const waitOrStart = `${serversFunction}
+for pid in $(servers); do
+  (cd /proc/$pid/cwd && [ "$(tr '\\0' '\\n' </proc/$pid/cmdline | tail -n 1)" -ef "$config" ]) 2>/dev/null || continue
+  trap 'kill $pid' TERM
+  while [ -e /proc/$pid/cwd ]; do sleep 1; done
+  exit 0
+done
+[ ! -e "$dataDir/zookeeper_server.pid" ] || printf %s $$ >"$dataDir/zookeeper_server.pid"`
+
+/** `$1` unit, `$2` user, `$3` dataDir, `$4` start file, `$5` its beginning, `$6` pid or nothing, `$7` command or nothing. */
+const script = `${switchUserFunctions}
+set -eu
+unit=$1 file=$4 pid=$6 start=$7
+asOwner "$unit" "$3" "$2"
+quoted() { sed -z "s/'/'\\\\\\\\''/g; s/^/'/; s/\\$/'/" | tr '\\0' ' '; }
+if [ -n "$start" ]; then start="exec /bin/sh -c $(printf %s "$start" | quoted)"
+elif [ -n "$pid" ]; then
+  start="cd $(readlink -z /proc/$pid/cwd | quoted)
+umask $(awk '/^Umask:/ { mask = $2 } END { print mask ? mask : "022" }' /proc/$pid/status)
+command export $(grep -z '^[A-Za-z_][A-Za-z0-9_]*=' /proc/$pid/environ | quoted)
+exec $(quoted </proc/$pid/cmdline)"
+  [ -e /proc/$pid/cwd ] || refuse "ZooKeeper has just ended"
+fi
+[ -z "$start" ] || printf '%s\\n' "$5" "$start" | $as /bin/sh -c 'umask 077 && cat >"$1.new" && sync && mv -f "$1.new" "$1"' dcosctl "$file"
+$as test -s "$file" || refuse "ZooKeeper does not run, and the cluster file does not say how to start it"
+umask 022
+cat >"/etc/systemd/system/$unit" <<END
+[Unit]
+Description=ZooKeeper, for a restore by dcosctl
+[Service]
+User=$2
+ExecStart=/bin/sh $file
+LimitNOFILE=524288
+SuccessExitStatus=143
+END
+sync
+systemctl daemon-reload
+[ -z "$pid" ] || systemctl start "$unit"`
+
+/** The server keeps running. Can be repeated. @throws ScriptFailed */
+export async function installStandInUnit(
+  host: Host,
+  member: EnsembleMember,
+  config: string,
+  pid: number | undefined,
+): Promise<void> {
+  const { clientPort, runAs, dataDir, start = '' } = member
+  const beginning = `config=${quote(config)} dataDir=${quote(dataDir)}${waitOrStart}`
+  const args = [standInUnit(clientPort), runAs, dataDir, startFileOf(member), beginning, String(pid ?? ''), start]
+  await outputOf(host, 'writing a unit for ZooKeeper', script, { as: 'root', args, timeoutMs: 120_000 })
+}

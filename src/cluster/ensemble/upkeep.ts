@@ -1,0 +1,69 @@
+// Measures the disks and the clock of a member, and how many old files it keeps.
+
+import type { Host } from '../../clients/ssh/host.ts'
+import { rootFolderFunctions } from '../../clients/ssh/other-user.ts'
+import { outputOf } from '../../clients/ssh/output-of.ts'
+import type { EnsembleMember } from '../config/schema.ts'
+
+interface DataDisk {
+  readonly mount: string
+  readonly kib: number
+  readonly freeKib: number
+}
+
+export interface MemberUpkeep {
+  /** Of dataDir, then of dataLogDir. */
+  readonly disks: readonly DataDisk[]
+  readonly snapshots: number
+  /** Of the newest snapshot. */
+  readonly snapshotBytes: number
+  /** What keeps a restore from replacing its data, with what to do. */
+  readonly badFolder: string | undefined
+  readonly isPurgedByCron: boolean
+  /** By how many milliseconds its clock is ahead of ours, at least and at most: the answer takes time. */
+  readonly ahead: { readonly least: number; readonly most: number }
+}
+
+/** `$1` the server's user, then its two folders. */
+const script = `${rootFolderFunctions}
+user=$1
+shift
+echo "time $(date +%s%3N)"
+for folder; do timeout 5 df -Pk "$folder" | awk 'NR == 2 { print "disk", $2, $4, $6 }'; done
+find "$1/version-2/" -maxdepth 1 -name 'snapshot.*' -printf '%T@ %s\\n' 2>/dev/null | sort -n | awk '{ size = $2 } END { print "snapshots", NR, NR ? size : 0 }'
+for folder; do
+  [ -d "$folder" ] || echo "bad $folder is missing; create it:  install -d -o $user $folder"
+  [ ! -e "$folder/version-2" ] || [ "$(stat -Lc %d "$folder/version-2")" = "$(stat -Lc %d "$folder")" ] ||
+    echo "bad $folder/version-2 is on another disk than $folder; link or mount $folder instead"
+done
+[ "$1" = "$2" ] || [ ! "$1" -ef "$2" ] || echo "bad $2 is $1; remove dataLogDir from zoo.cfg and the cluster file"
+[ "$user" != root ] || foreign "$1" "$1"/*/ "$1"/*/*/ "$2" "$2"/*/ |
+  sed 's,/\\.$,,; s,.*,bad root runs ZooKeeper and others can write to &; give it and the data to root alone,'
+! grep -rqsE '^[^#]*(zkCleanup|PurgeTxnLog)' /etc/cron* /var/spool/cron || echo cron`
+
+/** @throws NodeError */
+export async function upkeepOf(
+  host: Host,
+  { runAs, dataDir, dataLogDir = dataDir }: EnsembleMember,
+): Promise<MemberUpkeep> {
+  const asked = Date.now()
+  const output = await outputOf(host, 'looking at its disks', script, {
+    as: 'root',
+    args: [runAs, dataDir, dataLogDir],
+    timeoutMs: 30_000,
+  })
+  const time = Number(/^time (\d+)$/m.exec(output)?.[1])
+  const [, snapshots, bytes] = /^snapshots (\d+) (\d+)$/m.exec(output) ?? []
+  return {
+    disks: [...output.matchAll(/^disk (\d+) (\d+) (.+)$/gm)].map(([, kib, free, mount = '']) => ({
+      mount,
+      kib: Number(kib),
+      freeKib: Number(free),
+    })),
+    snapshots: Number(snapshots),
+    snapshotBytes: Number(bytes),
+    badFolder: /^bad (.+)$/m.exec(output)?.[1],
+    isPurgedByCron: /^cron$/m.test(output),
+    ahead: { least: time - Date.now(), most: time - asked },
+  }
+}

@@ -1,0 +1,20 @@
+// Checks that Mesos lists a reinstalled agent by the id on its disk, and by no other.
+import { agentIdScript } from '../dcos/agent-id.ts'
+import { nameOfAgent, readAgents } from '../discovery/mesos-leader.ts'
+import { askAsRoot } from '../discovery/node.ts'
+import type { Ask } from './checker.ts'
+
+export const agentJoined: Ask<'agent-joined'> = async ({ node }, world) => {
+  const wanted = 'registered with the id on its disk'
+  const id = (
+    await askAsRoot(world, node, agentIdScript, { purpose: "reading the agent's id", timeoutMs: 15_000 })
+  ).trim()
+  const listed = (await readAgents(world)).agents.filter(agent => nameOfAgent(world, agent) === node)
+  const standing = listed.find(agent => agent.id === id)?.standing ?? 'not registered'
+  if (standing === 'not registered' || standing === 'not active')
+    return { well: false, saw: `${node} is ${standing}`, wanted, remedy: 'find the cause:  dcosctl status' }
+  const old = listed.find(agent => agent.id !== id)
+  if (!old) return { well: true, saw: `${standing}, ${id}`, wanted }
+  const remedy = 'wait: Mesos gives up on it within ten minutes'
+  return { well: false, saw: `${node} is back, but Mesos still waits for its old id ${old.id}`, wanted, remedy }
+}

@@ -1,0 +1,13 @@
+// Checks that Mesos no longer waits for an agent to register with a new leader.
+import { isAwaited } from '../../clients/mesos/agents.ts'
+import { readAgents } from '../discovery/mesos-leader.ts'
+import type { Ask } from './checker.ts'
+
+/** If it is marked gone before, no framework learns that its tasks have ended, and none replaces them (MESOS-9739). */
+export const agentNotAwaited: Ask<'agent-not-awaited'> = async ({ id }, world) => {
+  const wanted = 'unreachable, ten minutes after the change of leader'
+  const { agents } = await readAgents(world)
+  return agents.some(agent => agent.id === id && isAwaited(agent))
+    ? { well: false, saw: 'the new leader still waits for it', wanted }
+    : { well: true, saw: 'it does not', wanted }
+}

@@ -1,0 +1,41 @@
+// Checks that nothing runs worse than when the plan was made.
+import { listSome } from '../../base/text/list-some.ts'
+import { apps } from '../../clients/marathon/marathon.ts'
+import { overrideThisGate } from '../../plan/override.ts'
+import { leadingMarathon } from '../discovery/marathon.ts'
+import { nameOfAgent, readAgents } from '../discovery/mesos-leader.ts'
+import type { Ask } from './checker.ts'
+
+const goOnWithout = `go on without what was deleted, and restore it afterwards:  ${overrideThisGate}`
+
+export const asBefore: Ask<'as-before'> = async ({ baseline }, world, _signal, _again, excused) => {
+  const wanted = 'the same agents, apps as healthy as before, the same Marathon framework'
+  const [{ agents }, { marathon, info }] = await Promise.all([readAgents(world), leadingMarathon(world)])
+  const now = await apps(marathon)
+  const worse: string[] = []
+  const deleted: string[] = []
+  // One that somebody drained meanwhile is not lost.
+  const known = agents.filter(({ standing }) => standing !== 'not active')
+  const ids = new Map(known.map(agent => [nameOfAgent(world, agent), agent.id]))
+  const planned = baseline.agents.filter(({ node }) => !excused?.dropped.has(node))
+  for (const { node, id } of planned) {
+    if (!ids.has(node)) worse.push(`agent ${node} is gone`)
+    else if (ids.get(node) !== id) worse.push(`agent ${node} has a new id`)
+  }
+  if (baseline.frameworkId !== info.frameworkId) worse.push(`Marathon's framework id is ${info.frameworkId ?? 'none'}`)
+  const found = new Map(now.map(app => [app.id, app]))
+  for (const before of baseline.apps) {
+    const app = found.get(before.id)
+    if (!app) deleted.push(before.id)
+    else if (app.tasksRunning < before.running)
+      worse.push(`app ${before.id} runs ${app.tasksRunning} of ${before.running}`)
+    else if (app.tasksUnhealthy > before.unhealthy)
+      worse.push(`app ${before.id} has ${app.tasksUnhealthy} unhealthy tasks`)
+  }
+  if (worse.length + deleted.length === 0)
+    return { well: true, saw: `agents: ${planned.length}, apps: ${baseline.apps.length}`, wanted }
+  // No app comes back by waiting, and while the run holds the lock nobody can restore it.
+  const remedy = worse.length === 0 ? goOnWithout : 'see the whole cluster:  dcosctl status'
+  const saw = listSome([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
+  return { well: false, saw, wanted, remedy, ...(deleted.length > 0 && { deleted }) }
+}

@@ -1,0 +1,32 @@
+// Finds out whether an upgrade has left an unreachable agent down, so that restarting it would not help.
+import { Failed } from '../../base/errors.ts'
+import { withTimeLimit } from '../../base/time-limit.ts'
+import { adviceOnRunningStep } from '../context/step-advice.ts'
+import type { World } from '../context/world.ts'
+import { finishAdvice } from '../dcos/interrupted-swap.ts'
+import { askNode } from '../discovery/node.ts'
+import { findRunningSteps } from '../discovery/running-steps.ts'
+import type { AgentHost, UnreachableAgent } from '../discovery/unreachable-agents.ts'
+
+/** Logging in to a host that is off takes long, and gates ask every few seconds. */
+const maxAsked = 10
+const timeoutMs = 10_000
+
+/** Returns what to do about the first such agent. A host that can't be asked is left out. */
+export async function adviseOnLostAgents(world: World, lost: readonly UnreachableAgent[]): Promise<string | undefined> {
+  const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
+  const advice = await Promise.all(
+    hosts.map(host =>
+      withTimeLimit(timeoutMs, adviseOn(world, host), () => new Failed('no answer')).catch(() => undefined),
+    ),
+  )
+  return advice.find(text => text !== undefined)
+}
+
+async function adviseOn(world: World, { node, address }: AgentHost): Promise<string | undefined> {
+  world.addAgents([{ name: node, address }])
+  const { brokenSwap, hasOpenStep } = await askNode(world, node)
+  const [step] = hasOpenStep ? (await findRunningSteps(world, [node])).steps : []
+  if (step) return `a step still runs on ${node}; wait for it, ${adviceOnRunningStep(step).at(-1)}`
+  return brokenSwap && `${node} is half installed: ${finishAdvice}`
+}

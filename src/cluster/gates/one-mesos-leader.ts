@@ -1,0 +1,47 @@
+// Checks that all masters name the same Mesos leader, and that it has recovered.
+
+import { hasLostMajority, leaderAccordingTo } from '../../clients/mesos/master.ts'
+import { serviceOn } from '../context/world.ts'
+import { logsOf } from '../dcos/units.ts'
+import { healthOf } from '../discovery/master-health.ts'
+import type { Ask } from './checker.ts'
+
+export const oneMesosLeader: Ask<'one-mesos-leader'> = async ({ masters }, world) => {
+  const wanted = 'one leader, recovered and known to every master'
+  const rows = await Promise.all(
+    masters.map(async name => {
+      const mesos = serviceOn(world, name, 'mesos')
+      const [{ standing, logMembers }, names] = await Promise.all([healthOf(world, name), leaderAccordingTo(mesos)])
+      return { name, standing, logMembers, names }
+    }),
+  )
+  const leaders = rows.filter(({ standing }) => standing === 'leading')
+  const unrecovered = rows.filter(({ standing }) => standing === 'elected-not-recovered')
+  const [leader] = leaders
+  const remedy = `see why, in the logs of the masters:  ${logsOf('mesosMaster')}`
+  if (unrecovered.length > 0) {
+    const saw = `${unrecovered.map(({ name }) => name).join(' and ')} is elected but has not recovered its registry`
+    return { well: false, saw, wanted, remedy }
+  }
+  if (!leader || leaders.length > 1) {
+    return { well: false, saw: leader ? `${leaders.length} leaders` : 'no master is leading', wanted, remedy }
+  }
+  if (hasLostMajority(leader, masters.length)) {
+    const saw = `${leader.name} leads, but reaches only ${leader.logMembers} of ${masters.length} replicated logs: it will stop soon`
+    return { well: false, saw, wanted, remedy: 'check the other masters:  dcosctl status' }
+  }
+  const address = world.nodes.get(leader.name)?.address
+  const astray = rows.filter(({ names }) => names !== address && names !== leader.name)
+  if (astray.length > 0) {
+    const saw = astray
+      .map(({ name, names }) => (names ? `${name} still names ${names}` : `${name} names no leader`))
+      .join(', ')
+    return {
+      well: false,
+      saw: `${leader.name} leads, but ${saw}`,
+      wanted,
+      remedy: 'wait a minute until all masters have noticed the new leader',
+    }
+  }
+  return { well: true, saw: `${leader.name} leads`, wanted }
+}

@@ -1,0 +1,126 @@
+// Suggests what to type, on this workstation, about the run that holds the lock.
+
+import { statSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { dirname, relative } from 'node:path'
+import { DcosctlError } from '../../base/errors.ts'
+import { whoami } from '../../cli/whoami.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { journalPath } from '../../engine/journal-file.ts'
+import { runFolder, runsFolder } from '../../engine/runs.ts'
+import { sayWork } from './held.ts'
+import { processAlive } from './process-alive.ts'
+import { Busy, Claimed } from './zookeeper/errors.ts'
+import type { ClaimNode, Who } from './zookeeper/format.ts'
+
+export interface Workstation {
+  readonly user: string
+  readonly host: string
+  /** Whether this user has the run's journal on this workstation. */
+  readonly hasJournal: boolean
+  /** Where it belongs here, and where it usually is on another host, seen from the home folder there. */
+  readonly journal: { readonly here: string; readonly there: string }
+  /** Whether a process runs on this workstation. */
+  isAlive(pid: number): boolean
+}
+
+type Run = Pick<ClaimNode, 'run' | 'runbook' | 'who' | 'restores'>
+type Restores = NonNullable<Run['restores']>
+
+export const isUndoing = (restores: Run['restores']): restores is Restores =>
+  restores !== undefined && restores.how !== 'merge'
+
+/** `driver`: the process that executes the run, as far as the cluster knows. `good`: the last backup before it. Pure. */
+export function lockAdvice(held: Run, driver: Who | undefined, here: Workstation, good?: string): readonly string[] {
+  if (!driver) return safestFirst(held, here, good)
+  const { user, host, pid } = driver
+  if (host !== here.host)
+    return [`wait for it, or ask ${user} on ${host}`, 'if that process is dead, try again in a minute:  dcosctl status']
+  if (here.isAlive(pid)) return ['wait for it:  dcosctl status', `or stop it at a safe point:  kill ${pid}`]
+  return safestFirst(held, here, good)
+}
+
+/** A restore that deletes may itself be the accident. */
+function safestFirst(held: Run, here: Workstation, good: string | undefined): readonly string[] {
+  const usual = adviceWithoutProcess(held, here)
+  if (!isUndoing(held.restores)) return usual
+  const { only, how } = held.restores
+  const path = only.startsWith('path:') ? ` --path ${quoteIfNeeded(only.slice('path:'.length))}` : ''
+  const isHere = here.hasJournal && held.who.host === here.host
+  const harm = how === 'mirror' ? 'deletes and overwrites' : 'overwrites'
+  return [
+    `the ${sayWork(held)} ${harm}; first see what it did:  dcosctl backup diff ${good ?? 'latest'}${path}`,
+    `unless that was meant, end it:  dcosctl run abandon ${held.run}${isHere ? '' : ' --lost'} --reason '…'`,
+    good === undefined
+      ? 'then see which backup was the last before it:  dcosctl backup list'
+      : `then restore only what is missing:  dcosctl restore ${good} --only ${quoteIfNeeded(only)}`,
+    `or let it go on, so that it ${harm} the rest${here.hasJournal ? '' : `, on ${held.who.host}`}:  dcosctl run ${here.hasJournal && !isHere ? 'adopt' : 'resume'} ${held.run}`,
+  ]
+}
+
+/** For a run without a process. */
+function adviceWithoutProcess({ run, runbook, who }: Run, here: Workstation): readonly string[] {
+  const lost = `dcosctl run abandon ${run} --lost --reason '…'`
+  const isBackup = runbook === 'backup'
+  const isFromHere = who.host === here.host
+  if (here.hasJournal) {
+    const abandon = `dcosctl run abandon ${run} --reason '…'`
+    if (isBackup && isFromHere) return [`end it:  ${abandon}`]
+    if (isFromHere) return [`continue it:  dcosctl run resume ${run}`, `or give up:  ${abandon}`]
+    return [`if ${who.host} no longer works on it, take it over:  dcosctl run adopt ${run}`]
+  }
+  if (isFromHere && who.user === here.user) return [`its journal is not on this host, so release the lock:  ${lost}`]
+  const there = isFromHere ? `as ${who.user}` : `on ${who.host}`
+  const abandon = `dcosctl run abandon ${run} --reason '…'`
+  return [
+    ...(isBackup
+      ? [`${there}:  ${abandon}`]
+      : [`${there}:  dcosctl run resume ${run}`, `or ${there}, give up:  ${abandon}`]),
+    ...(isFromHere || isBackup
+      ? []
+      : [`or here, with a copy of its journal:  ${copyJournal(who, here)} && dcosctl run adopt ${run}`]),
+    `if its journal is lost, release the lock:  ${lost}`,
+  ]
+}
+
+function copyJournal({ user, host }: Who, { journal }: Workstation): string {
+  const folder = quoteIfNeeded(dirname(journal.here))
+  return `mkdir -p ${folder} && scp -rp ${quoteIfNeeded(`${user}@${host}:${journal.there}`)} ${folder}`
+}
+
+/** What the advice has to know about this workstation. */
+export function workstationFor(cluster: string, run: string): Workstation {
+  const { user, host } = whoami()
+  const folder = runFolder(runsFolder(process.env, cluster), run)
+  const file = statSync(journalPath(folder), { throwIfNoEntry: false })
+  const journal = { here: folder, there: relative(homedir(), runFolder(runsFolder({}, cluster), run)) }
+  return { user, host, hasJournal: file !== undefined && file.size > 0, journal, isAlive: processAlive }
+}
+
+/** Ensembles on the same hosts share the lock on their disks, but not their journals. */
+export const adviceOnOtherCluster = ({ cluster, run }: Pick<ClaimNode, 'cluster' | 'run'>): readonly string[] => [
+  `that run belongs to the cluster file with the id ${cluster}; see what to do:  dcosctl status --config FILE`,
+  `only if that file is lost, release the lock:  dcosctl run abandon ${run} --lost --reason '…'`,
+]
+
+/** Adds advice for this workstation to an error about the lock; others stay as they are. */
+export function withAdvice(error: unknown, cluster: { readonly name: string; readonly id: string }): unknown {
+  const refused = error instanceof Claimed || error instanceof Busy ? error : undefined
+  if (!refused?.claim) return error
+  const { claim, code, message, state } = refused
+  const driver = refused instanceof Busy ? claim.who : refused.holder?.who
+  const next =
+    claim.cluster === cluster.id
+      ? lockAdvice(claim, driver, workstationFor(cluster.name, claim.run))
+      : adviceOnOtherCluster(claim)
+  const said = [state, driver ? undefined : ifAbandoned[claim.runbook]].filter(each => each !== undefined)
+  return new DcosctlError(code, { what: message, state: said.join('\n'), next, cause: refused })
+}
+
+/** By runbook. Somebody who can't wait has to know what they get. */
+const ifAbandoned: Readonly<Record<string, string | undefined>> = {
+  upgrade:
+    'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',
+  reconfigure:
+    'If this is urgent, abandon it: each node keeps the configuration that it has now, and `dcosctl upgrade` does the rest later.',
+}

@@ -1,0 +1,31 @@
+// The format of claim.json on the masters' disks.
+import { z } from 'zod'
+import { DcosctlError } from '../../../base/errors.ts'
+import { claimed } from '../zookeeper/format.ts'
+
+const diskClaim = z.object({
+  ...claimed,
+  /** A `reading` claim expires unless its process keeps refreshing it. */
+  kind: z.enum(['changing', 'reading']),
+  /** `taking`: written, but it is not known yet whether a majority has it. */
+  state: z.enum(['taking', 'running', 'paused']),
+})
+
+export type DiskClaimNode = Readonly<z.infer<typeof diskClaim>>
+
+/** One line. Claims are equal if their texts are. */
+export const textOf = (node: DiskClaimNode): string => JSON.stringify(node)
+
+/** @throws DcosctlError REFUSED if this version of dcosctl can't read it */
+export function readDiskClaim(master: string, text: string): DiskClaimNode {
+  try {
+    return diskClaim.parse(JSON.parse(text))
+  } catch (cause) {
+    throw new DcosctlError('REFUSED', {
+      what: `/var/lib/dcosctl/claim/claim.json on ${master} was not written by this version of dcosctl.`,
+      state: 'Somebody else may be working on this cluster. Nothing was changed.',
+      next: ['use the version of dcosctl that wrote it, or ask whoever works on this cluster before removing it'],
+      cause,
+    })
+  }
+}

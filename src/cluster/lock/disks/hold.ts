@@ -1,0 +1,95 @@
+// Keeps the lock on the masters' disks: refreshes it, and checks it before each step.
+import { setTimeout as pause } from 'node:timers/promises'
+import { LockLost } from '../../../engine/errors.ts'
+import type { Hold } from '../../../engine/ports.ts'
+import { changeDisks, type Disks, type Masters, refreshClaims } from './look.ts'
+import { withText } from './majority.ts'
+
+/** Milliseconds between refreshes. */
+const refreshIntervalMs = 15_000
+/** Milliseconds to keep asking for a majority: a master may be restarting. */
+const requestTimeoutMs = 60_000
+const pollIntervalMs = 1_000
+
+export interface DiskHoldOptions {
+  readonly world: Masters
+  readonly run: string
+  readonly token: number
+  /** The claim as it should be on the disks. */
+  readonly text: string
+  /** How many masters must have it. */
+  readonly enough: number
+}
+
+/** Unlike a session, the lock does not expire while it is on enough masters. */
+export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions): {
+  readonly hold: Hold
+  stop(): void
+} {
+  const lost = new AbortController()
+  let refreshing = false
+
+  /** True if it is ours; undefined while too few answer. @throws LockLost if it can't be ours */
+  const isOurs = (disks: Disks): true | undefined => {
+    if (lost.signal.aborted) throw lost.signal.reason
+    const ours = withText(disks, text).length
+    if (ours >= enough) return true
+    const others = disks.asked.filter(({ claim }) => claim?.text !== text)
+    if (ours + disks.unasked.length >= enough) return undefined
+    const other = others.find(({ claim }) => claim !== undefined)?.claim?.node
+    const error = new LockLost(
+      other
+        ? `run ${other.run} holds it on the masters' disks now, by ${other.who.user}@${other.who.host}`
+        : `it is gone from the disks of ${others.map(({ master }) => master).join(' and ')}`,
+      run,
+    )
+    stop()
+    lost.abort(error)
+    throw error
+  }
+
+  /** Copies the claim to masters that were down, so that it survives the loss of a minority. */
+  const copyToOthers = async ({ asked }: Disks): Promise<void> => {
+    const bare = asked.filter(({ claim }) => claim === undefined)
+    if (bare.length > 0)
+      await changeDisks(
+        world,
+        bare.map(({ master }) => ({ master, from: '', to: text })),
+      )
+  }
+
+  const ticker = setInterval(() => {
+    if (refreshing) return
+    refreshing = true
+    refreshClaims(world, text)
+      .then(isOurs)
+      .catch(() => {}) // has aborted `lost` where that is what it means
+      .finally(() => {
+        refreshing = false
+      })
+  }, refreshIntervalMs)
+  ticker.unref()
+  function stop(): void {
+    clearInterval(ticker)
+  }
+
+  return {
+    stop,
+    hold: {
+      token,
+      lost: lost.signal,
+      async assertHeld() {
+        const until = performance.now() + requestTimeoutMs
+        for (;;) {
+          const disks = await refreshClaims(world, text)
+          if (isOurs(disks)) return copyToOthers(disks)
+          if (performance.now() > until) {
+            const why = disks.unasked.map(({ master, why }) => `${master}: ${why}`).join('; ')
+            throw new LockLost(`a majority of the masters can't be reached to check it: ${why}`, run)
+          }
+          await pause(pollIntervalMs)
+        }
+      },
+    },
+  }
+}

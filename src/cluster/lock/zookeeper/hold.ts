@@ -1,0 +1,98 @@
+// Keeps the lock in ZooKeeper: proves regularly, and before each step, that it is ours.
+
+import { because } from '../../../base/errors.ts'
+import type { SessionClock } from '../../../clients/zookeeper/session/clock.ts'
+import { BadVersion, ConnectionLost, NoNode } from '../../../clients/zookeeper/session/errors.ts'
+import type { MultiOp } from '../../../clients/zookeeper/session/requests.ts'
+import type { Session } from '../../../clients/zookeeper/session/session.ts'
+import { LockLost } from '../../../engine/errors.ts'
+import type { Hold } from '../../../engine/ports.ts'
+
+export interface HoldOptions {
+  readonly session: Session
+  readonly clock: SessionClock
+  readonly run: string
+  readonly token: number
+  /** Checks that succeed together only while the lock is ours. */
+  readonly guard: readonly MultiOp[]
+}
+
+/** Fraction of the session time-out between proofs; just longer than a follower's report takes. */
+const proveEvery = 1 / 8
+/** Fraction of the session time-out between two looks at the clock. */
+const lookEvery = 1 / 60
+
+/** Call it right after taking the lock, while the proof is fresh. */
+export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptions): {
+  readonly hold: Hold
+  stop(): void
+} {
+  const lost = new AbortController()
+  let provedAt = clock.monotonic()
+  let proving = false
+
+  const lose = (reason: string, cause?: unknown): LockLost => {
+    stop()
+    const error = new LockLost(reason, run, cause)
+    lost.abort(error)
+    return error
+  }
+  const throwIfLost = (): void => {
+    if (lost.signal.aborted) throw lost.signal.reason
+    if (clock.monotonic() >= session.aliveUntil) throw lose('no quorum has confirmed it for nearly a session time-out')
+  }
+
+  /** @throws LockLost, or ConnectionLost if it can be tried again */
+  const prove = async (): Promise<void> => {
+    throwIfLost()
+    try {
+      await session.multi(guard, Math.max(1, session.aliveUntil - clock.monotonic()))
+    } catch (thrown) {
+      throwIfLost()
+      if (thrown instanceof ConnectionLost) throw thrown
+      if (thrown instanceof NoNode) throw lose('it was removed, or its session ended', thrown)
+      if (thrown instanceof BadVersion) throw lose('another process has taken it', thrown)
+      throw lose(because(thrown), thrown)
+    }
+    provedAt = clock.monotonic()
+    throwIfLost()
+  }
+
+  const look = () => {
+    if (clock.monotonic() >= session.aliveUntil) lose('no quorum has confirmed it for nearly a session time-out')
+    if (lost.signal.aborted || proving || clock.monotonic() - provedAt < session.timeoutMs * proveEvery) return
+    proving = true
+    prove()
+      .catch(() => {}) // a lost line is tried again at the next look; all else has aborted `lost`
+      .finally(() => {
+        proving = false
+      })
+  }
+  const ticker = setInterval(look, Math.max(10, session.timeoutMs * lookEvery))
+  ticker.unref()
+  const unlisten = session.listen(({ is }) => {
+    if (is === 'expired') lose('the ZooKeeper session has expired')
+    if (is === 'closed') lose('the ZooKeeper session was closed')
+  })
+  function stop(): void {
+    clearInterval(ticker)
+    unlisten()
+  }
+
+  return {
+    stop,
+    hold: {
+      token,
+      lost: lost.signal,
+      async assertHeld() {
+        for (;;) {
+          try {
+            return await prove()
+          } catch (thrown) {
+            if (!(thrown instanceof ConnectionLost)) throw thrown
+          }
+        }
+      },
+    },
+  }
+}

@@ -1,0 +1,27 @@
+// Which time the logs are wanted for.
+
+import { wrongUsage } from '../../base/errors.ts'
+import { parseDuration } from '../../cluster/config/duration.ts'
+import type { Period } from './collect.ts'
+
+interface PeriodFlags {
+  readonly since: string
+  readonly until?: string | undefined
+}
+
+/** @throws DcosctlError USAGE */
+export function periodOf({ since, until }: PeriodFlags, now: Date): Period {
+  const period = { since: timeOf('since', since, now), until: until === undefined ? now : timeOf('until', until, now) }
+  if (period.since < period.until) return period
+  throw wrongUsage('--since must be earlier than --until.')
+}
+
+/** A zone is required: logs, control host and operator may be in three. */
+const withZone = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?(?:Z|[+-]\d\d:\d\d)$/
+
+function timeOf(flag: string, text: string, now: Date): Date {
+  const ago = parseDuration(text)
+  const time = ago === undefined ? Date.parse(withZone.test(text) ? text : '') : now.getTime() - ago * 1000
+  if (!Number.isNaN(new Date(time).getTime())) return new Date(time)
+  throw wrongUsage(`--${flag} ${text} is neither a time such as 2026-11-20T02:00Z nor a duration such as 2h.`)
+}

@@ -1,9 +1,0 @@
-// Parses a flag that takes a zxid.
-import { wrongUsage } from '../base/errors.ts'
-
-/** Requires 0x: file names have hex without it, mntr has decimals. @throws DcosctlError USAGE */
-export function zxidOf(flag: string, text: string | undefined): bigint | undefined {
-  if (text === undefined) return undefined
-  if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text)
-  throw wrongUsage(`--${flag} ${text} is not a zxid. Write it in hexadecimal, such as 0x20000028f.`)
-}

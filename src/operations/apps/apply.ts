@@ -1,0 +1,124 @@
+// Plans the deployment of app definitions from files.
+
+import { type ComparedApp, deployApps, toBePut } from '../../../runbooks/deploy-apps.ts'
+import { besideId, noteBeside, type SideBySide } from '../../../runbooks/deploy-beside.ts'
+import { refused, wrongUsage } from '../../base/errors.ts'
+import { type AppOrPod, withDependencies } from '../../clients/marathon/apps-in-groups.ts'
+import { isWithin } from '../../clients/marathon/ids.ts'
+import { withGroups } from '../../clients/marathon/rules/settings.ts'
+import { patienceOf } from '../../cluster/config/time-limits.ts'
+import type { World } from '../../cluster/context/world.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { liveMarathon, readAppFiles } from './app-sources.ts'
+import { balancersAmong, whyNotBeside } from './deploy/can-run-beside.ts'
+import { compareApps } from './deploy/compare.ts'
+import { compareGroups } from './deploy/compare-groups.ts'
+import { foreseeRefusals } from './deploy/foresee-refusals.ts'
+import { labelOf, replacesLabel } from './deploy/side-by-side.ts'
+
+export interface ApplyFlags {
+  /** Apps in this group are deleted if no file has them. */
+  readonly prune?: string | undefined
+  readonly strategy?: 'rolling' | 'blue-green' | 'canary' | undefined
+  /** `2` or `10%`. */
+  readonly canary?: string | undefined
+}
+
+/** Changes nothing. @throws DcosctlError USAGE, REFUSED */
+export async function planApply(world: World, paths: readonly string[], flags: ApplyFlags): Promise<DcosPlan> {
+  const { prune, strategy = 'rolling' } = flags
+  if (flags.canary !== undefined && strategy !== 'canary') throw wrongUsage('--canary needs --strategy canary.')
+  const canaryOf = strategy === 'canary' ? canarySize(flags.canary ?? '1') : undefined
+  const contents = await readAppFiles(paths)
+  if (contents.apps.length === 0 && prune !== undefined)
+    throw wrongUsage(`There is no app or pod in ${paths.join(', ')}, so --prune would delete everything in ${prune}.`)
+  const live = await liveMarathon(world)
+  const [wanted, current] = [withDependencies(contents.apps, [...live.groups, ...contents.groups]), live.apps]
+  const groups = compareGroups(contents, live, 'overwrite')
+  const settings = withGroups(live.settings, groups.before)
+  const files = new Map(wanted.map(({ id, file, sha256 }) => [id, { file, sha256 }]))
+  const concerned = current.filter(({ id }) => files.has(id) || (prune !== undefined && isWithin(id, prune)))
+  refuseUnfinished(concerned, current)
+  const compared = compareApps(wanted, concerned, settings)
+  const how = prune === undefined ? 'overwrite' : 'mirror'
+  const refusals = foreseeRefusals(toBePut(wanted, compared, how), current, settings)
+  const replaced = strategy === 'rolling' ? [] : compared.filter(isReplaced)
+  const { cluster } = world.file
+  return deployApps(compared, {
+    cluster,
+    runbook: 'apply-apps',
+    title: `Deploy ${wanted.length} ${wanted.length === 1 ? 'app' : 'apps'} to ${cluster.name} from ${paths.join(', ')}`,
+    origin: 'the files',
+    sourceOf: id => {
+      const source = files.get(id)
+      if (!source) throw refused(`No file defines ${id}.`)
+      return source
+    },
+    ...(replaced.length === 0 ? {} : { beside: sideBySide(replaced, wanted, current, canaryOf) }),
+    how,
+    groups,
+    rollBack: true,
+    accepted: [],
+    patience: patienceOf(world.file),
+    remarks: [...refusals, ...replaced.map(noteBeside), "If a deployment doesn't end in time, Marathon rolls it back."],
+  })
+}
+
+/** Its tasks are replaced by others. A new, stopped or only scaled app has no old version to take over from. */
+const isReplaced = ({ is, fields, instancesNow }: ComparedApp): boolean =>
+  is === 'differs' && instancesNow > 0 && fields.some(field => field !== 'instances' && field !== 'scaling')
+
+/** @throws DcosctlError REFUSED */
+function refuseUnfinished(concerned: readonly AppOrPod[], current: readonly AppOrPod[]): void {
+  const unfinished = concerned.find(({ id }) =>
+    current.some(
+      ({ id: other, definition }) => other === besideId(id) && labelOf(definition, replacesLabel) !== undefined,
+    ),
+  )
+  if (!unfinished) return
+  const { id } = unfinished
+  throw refused(
+    `The last deployment of ${id} is not finished: ${besideId(id)} still runs beside it.`,
+    'finish it, if its run is paused:  dcosctl run resume',
+    `or return to the old version:  dcosctl apps rollback ${id}`,
+  )
+}
+
+/** @throws DcosctlError REFUSED with a reason for every app that can't be deployed so */
+function sideBySide(
+  replaced: readonly ComparedApp[],
+  wanted: readonly AppOrPod[],
+  current: readonly AppOrPod[],
+  canaryOf: ((instances: number) => number) | undefined,
+): ReadonlyMap<string, SideBySide> {
+  const balancers = balancersAmong(current)
+  if (balancers.length === 0)
+    throw refused('There is no Marathon-LB on this cluster to serve two versions.', 'use --strategy rolling')
+  const find = (all: readonly AppOrPod[], id: string) => all.find(each => each.id === id)
+  const reasons = replaced.flatMap(({ id, instancesNow }) => {
+    const [then, now] = [find(wanted, id), find(current, id)]
+    const why =
+      (then && now && whyNotBeside(then, now, current)) ??
+      (find(current, besideId(id)) && `another app has the id ${besideId(id)}`) ??
+      (canaryOf && canaryOf(instancesNow) >= instancesNow
+        ? `a canary of ${canaryOf(instancesNow)} would get all traffic: ${instancesNow} run now`
+        : undefined)
+    return why === undefined ? [] : [`${id}: ${why}`]
+  })
+  if (reasons.length > 0)
+    throw refused(`Two versions can't run side by side. ${reasons.join('. ')}.`, 'use --strategy rolling for these')
+  const one = (instancesNow: number): SideBySide => ({ canary: canaryOf?.(instancesNow), balancers })
+  return new Map(replaced.map(({ id, instancesNow }) => [id, one(instancesNow)]))
+}
+
+/** @throws DcosctlError USAGE */
+function canarySize(text: string): (instances: number) => number {
+  const [, digits = '', percent] = /^(\d{1,5})(%?)$/.exec(text) ?? []
+  const amount = Number(digits)
+  if (amount === 0 || (percent && amount > 99))
+    throw wrongUsage(
+      `--canary ${text} is neither a number of instances nor a share.`,
+      'such as --canary 2 or --canary 10%',
+    )
+  return instances => (percent ? Math.max(1, Math.floor((instances * amount) / 100)) : amount)
+}

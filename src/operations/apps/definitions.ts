@@ -1,0 +1,75 @@
+// Finds apps, pods and groups in definitions, lists and answers of Marathon.
+import { isObject } from '../../base/same-json.ts'
+import { dependenciesOf } from '../../clients/marathon/apps-in-groups.ts'
+import { absolute } from '../../clients/marathon/ids.ts'
+import type { LocatedValue } from '../../clients/marathon/located-value.ts'
+import type { Kind } from '../../clients/marathon/rules/interpret.ts'
+import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
+
+export interface FoundDefinition<K = Kind> {
+  readonly kind: K
+  /** Absolute; empty if it has no id. */
+  readonly id: string
+  readonly top: LocatedValue
+  /** The group in whose body it stands. */
+  readonly group: string | undefined
+}
+
+type Found = FoundDefinition | FoundDefinition<'group'>
+
+export const definitionsIn = (spot: LocatedValue): readonly FoundDefinition[] =>
+  find(spot).filter(each => each.kind !== 'group')
+
+export const groupBodiesIn = (spot: LocatedValue): readonly FoundDefinition<'group'>[] =>
+  find(spot).filter(each => each.kind === 'group')
+
+const lists = [
+  ['apps', 'app'],
+  ['pods', 'pod'],
+  ['groups', 'group'],
+] as const
+
+function find(top: LocatedValue, group?: string, listedAs?: Found['kind']): readonly Found[] {
+  if (Array.isArray(top.value)) return top.items.flatMap(item => find(item, group))
+  // GET /v2/apps/ID wraps an app, the list of a group wraps a pod.
+  for (const wrapper of ['app', 'spec']) if (top.at(wrapper, 'id').isThere) return find(top.at(wrapper), group)
+  const name = top.at('id').text
+  const id = name ? absolute(name, group) : ''
+  const kind = kindOf(top) ?? listedAs
+  if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
+  // Without an id it is only a list, like the answer to GET /v2/apps, or the file of another program.
+  const isList = !top.at('id').isThere && group === undefined
+  const inner = lists.flatMap(([list, of]) =>
+    top.at(list).items.flatMap(item => (isList ? find(item) : find(item, id || group, of))),
+  )
+  return isList ? inner : [{ kind, id, top, group }, ...inner]
+}
+
+/** Other files have ids too, such as jobs of Metronome. */
+function kindOf(top: LocatedValue): Found['kind'] | undefined {
+  const has = (...names: readonly string[]) => names.some(name => top.at(name).isThere)
+  if (lists.some(([list]) => Array.isArray(top.at(list).value))) return 'group'
+  if (top.at('containers').items.length > 0) return 'pod'
+  if (has('cmd', 'args', 'container', 'cpus', 'mem', 'instances', 'fetch', 'uris')) return 'app'
+  if (!has('id')) return undefined
+  if (has('containers')) return 'pod'
+  if (has('healthChecks', 'portDefinitions', 'upgradeStrategy', 'acceptedResourceRoles')) return 'app'
+  return has('apps', 'groups', 'enforceRole', 'scaleBy') ? 'group' : undefined
+}
+
+/** With an id and dependencies that mean the same outside of its group. */
+export function standingAlone({ id, top, group }: FoundDefinition): Readonly<Record<string, unknown>> {
+  const dependencies = top
+    .at('dependencies')
+    .items.map(({ text, value }) => (text === undefined ? value : absolute(text, group)))
+  return { ...(isObject(top.value) ? top.value : {}), id, ...(dependencies.length > 0 ? { dependencies } : {}) }
+}
+
+export function settingsOfGroup({ id, top }: FoundDefinition<'group'>): GroupSettings {
+  const { value } = top.at('enforceRole')
+  return {
+    id,
+    ...(typeof value === 'boolean' ? { enforceRole: value } : {}),
+    ...(Array.isArray(top.at('dependencies').value) ? { dependencies: dependenciesOf(top, id) } : {}),
+  }
+}

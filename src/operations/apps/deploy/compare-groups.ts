@@ -1,0 +1,49 @@
+// Decides what happens to groups before and after their apps are deployed. Pure.
+import type { GroupChange, GroupChanges } from '../../../../runbooks/deploy-apps.ts'
+import { type AppsAndGroups, differingSettings } from '../../../clients/marathon/apps-in-groups.ts'
+import { groupOf, groupsAround, isTopLevel, isWithin } from '../../../clients/marathon/ids.ts'
+import type { LiveMarathon } from '../../../clients/marathon/live-settings.ts'
+import { type GroupSettings, hasRoles } from '../../../clients/marathon/rules/settings.ts'
+import type { RestoreMode } from '../../../plan/types.ts'
+
+/** Groups that exist change only within `scope`, and not by a merge. */
+export function compareGroups(wanted: AppsAndGroups, live: LiveMarathon, how: RestoreMode, scope = '/'): GroupChanges {
+  const current = new Map(live.groups.map(group => [group.id, group]))
+  const needed = new Set(wanted.apps.flatMap(({ id }) => groupsAround(id)))
+  const stated = new Map(wanted.groups.filter(({ id }) => id !== '/').map(group => [group.id, group]))
+  const mayChange = (id: string) =>
+    current.has(id) ? how !== 'merge' && isWithin(id, scope) : needed.has(id) || isWithin(id, scope)
+  const withOtherRoles = groupsWithOtherRoles(wanted, live)
+  const [before, after]: [GroupChange[], GroupChange[]] = [[], []]
+  for (const id of [...new Set([...needed, ...stated.keys()])].filter(mayChange).toSorted()) {
+    const hasRole = isTopLevel(id) && hasRoles(live.settings)
+    const goal: GroupSettings = { ...stated.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
+    const isNew = !current.has(id)
+    const now = current.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
+    // Apps from before a group enforced its role keep theirs, but can't be created with it.
+    const opens = hasRole && withOtherRoles.has(id) && (isNew || goal.enforceRole !== undefined)
+    const meanwhile = opens ? false : (goal.enforceRole ?? now.enforceRole)
+    if (meanwhile !== now.enforceRole || (isNew && !needed.has(id)))
+      before.push({ id, isNew, ...(hasRole ? { enforceRole: meanwhile === true } : {}) })
+    // Dependencies come last: with those of the old apps, they could form a circle.
+    const fields = differingSettings(goal, { ...now, enforceRole: meanwhile })
+    if (fields.length > 0)
+      after.push({
+        id,
+        isNew: false,
+        ...(fields.includes('enforceRole') ? { enforceRole: true } : {}),
+        ...(fields.includes('dependencies') ? { dependencies: goal.dependencies ?? [] } : {}),
+      })
+  }
+  const isSurplus = (id: string) =>
+    how === 'mirror' && id !== '/' && isWithin(id, scope) && !stated.has(id) && !needed.has(id)
+  return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(groupOf(id))) }
+}
+
+/** Top-level groups in which an app is to get Marathon's own role. */
+function groupsWithOtherRoles({ apps }: AppsAndGroups, live: LiveMarathon): ReadonlySet<string> {
+  const { role } = live.settings
+  const haveIt = new Set(live.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))
+  const getIt = apps.filter(({ id, definition }) => definition.role === role && !haveIt.has(id))
+  return new Set(getIt.flatMap(({ id }) => groupsAround(id).slice(0, 1)).filter(top => top !== `/${role}`))
+}

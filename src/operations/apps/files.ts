@@ -1,0 +1,79 @@
+// Reads app definitions from files and folders, JSON or YAML.
+import { readdir, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import { because, wrongUsage } from '../../base/errors.ts'
+import { leadsOut } from '../../base/files/leads-out.ts'
+import { readSmallFile } from '../../base/files/small-file.ts'
+import { locatedJson } from '../../formats/located-json.ts'
+import { type LocatedText, locatedDocuments, type TextMistake } from '../../formats/located-text.ts'
+
+/** Bytes. Enough for all apps of a large cluster. */
+export const largestFile = 64 * 1024 * 1024
+
+/** Characters. Reading more YAML takes minutes. */
+const longestYaml = 2 * 1024 * 1024
+
+export interface DefinitionFile extends LocatedText {
+  readonly file: string
+  readonly text: string
+}
+
+export interface BrokenFile extends TextMistake {
+  readonly file: string
+}
+
+/** Lies beside the definitions, with exceptions from the rules of `apps lint`. */
+export const exceptionsFile = 'apps-lint.yaml'
+
+/** One after the other: a folder may have thousands. @throws DcosctlError USAGE if one can't be read */
+export async function* definitionFiles(paths: readonly string[]): AsyncGenerator<DefinitionFile | BrokenFile> {
+  for (const path of paths) {
+    for (const file of await filesAt(path)) {
+      if (file !== path && (await leadsOut(path, file))) {
+        yield { file, line: 1, says: 'it is a link that leads out of the folder' }
+        continue
+      }
+      const text = await readText(file)
+      const located = parseDefinitions(file, text)
+      if (!('mistakes' in located)) yield { file, text, ...located }
+      else yield { file, ...(located.mistakes[0] ?? { line: 1, says: 'its structure is not as expected' }) }
+    }
+  }
+}
+
+/** @throws DcosctlError USAGE if one can't be read, or is neither JSON nor YAML */
+export async function readDefinitionFiles(paths: readonly string[]): Promise<readonly DefinitionFile[]> {
+  const files: DefinitionFile[] = []
+  for await (const file of definitionFiles(paths)) {
+    if ('says' in file) throw wrongUsage(`${file.file} can't be used, line ${file.line}: ${file.says}.`)
+    files.push(file)
+  }
+  return files
+}
+
+/** Pipes have no ending in their name. */
+export function parseDefinitions(file: string, text: string): ReturnType<typeof locatedDocuments> {
+  if (text.includes('\0')) return { mistakes: [{ line: 1, says: 'it is not a text file in UTF-8' }] }
+  if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return locatedJson(text)
+  if (text.length > longestYaml) return { mistakes: [{ line: 1, says: 'it is too long for YAML; convert it to JSON' }] }
+  return locatedDocuments(text)
+}
+
+async function filesAt(path: string): Promise<readonly string[]> {
+  const found = await stat(path).catch(error => {
+    throw wrongUsage(`${path} can't be read: ${because(error)}.`)
+  })
+  if (!found.isDirectory()) return [path]
+  const entries = await readdir(path, { recursive: true, withFileTypes: true })
+  return entries
+    .filter(entry => entry.isFile() || entry.isSymbolicLink())
+    .filter(({ name }) => /\.(json|ya?ml)$/i.test(name) && name !== exceptionsFile)
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .toSorted()
+}
+
+/** @throws DcosctlError USAGE */
+export const readText = (path: string): Promise<string> =>
+  readSmallFile(path, largestFile).catch(error => {
+    throw wrongUsage(`${path} can't be read: ${because(error)}.`)
+  })

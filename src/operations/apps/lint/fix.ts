@@ -1,0 +1,61 @@
+// Corrects a file in place: only names and values that a rule replaces, no spaces or comments.
+import { isDeepStrictEqual } from 'node:util'
+import type { Path } from '../../../formats/located-text.ts'
+import { type DefinitionFile, parseDefinitions } from '../files.ts'
+
+export interface Fix {
+  readonly path: Path
+  /** A new name for the field. */
+  readonly name?: string
+  readonly value?: unknown
+  /** The value becomes text as it is written: 1.10, not 1.1. */
+  readonly quoted?: true
+}
+
+/** Undefined if that would change anything else, which happens where YAML uses a value several times. */
+export function applyFixes(source: DefinitionFile, fixes: readonly Fix[]): DefinitionFile | undefined {
+  const { file, text } = source
+  const known = fixes.map(fix => (fix.quoted ? { ...fix, value: writtenAt(source, fix.path) } : fix))
+  const edits = known.flatMap(({ path, name, value }) => {
+    const [named, valued] = [source.nameRangeOf(path), source.rangeOf(path)]
+    return [
+      ...(name !== undefined && named ? [{ range: named, by: name }] : []),
+      ...(value !== undefined && valued ? [{ range: valued, by: value }] : []),
+    ]
+  })
+  const parts: string[] = []
+  let at = 0
+  for (const { range, by } of edits.toSorted((a, b) => a.range[0] - b.range[0])) {
+    parts.push(text.slice(at, range[0]), JSON.stringify(by))
+    at = range[1]
+  }
+  const corrected = [...parts, text.slice(at)].join('')
+  const located = parseDefinitions(file, corrected)
+  if ('mistakes' in located || !isDeepStrictEqual(plain(located.value), withFixes(source.value, known)))
+    return undefined
+  return { file, text: corrected, ...located }
+}
+
+/** A number or `true`; undefined for anything else, such as the name of an anchor. */
+function writtenAt({ text, rangeOf }: DefinitionFile, path: Path): string | undefined {
+  const written = text.slice(...(rangeOf(path) ?? [0, 0]))
+  return /^[\w.+-]+$/.test(written) ? written : undefined
+}
+
+/** Without anything shared, as YAML has it. */
+const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+
+function withFixes(value: unknown, fixes: readonly Fix[]): unknown {
+  const all = plain(value)
+  const above = (path: Path) =>
+    Object(path.slice(0, -1).reduce<unknown>((spot, key) => Reflect.get(Object(spot), key), all))
+  for (const fix of fixes) if (fix.value !== undefined) Reflect.set(above(fix.path), fix.path.at(-1) ?? '', fix.value)
+  // Names last: the paths of the values have the old ones.
+  for (const { path, name } of fixes) {
+    const [parent, old = ''] = [above(path), path.at(-1)]
+    if (name === undefined) continue
+    Reflect.set(parent, name, Reflect.get(parent, old))
+    Reflect.deleteProperty(parent, old)
+  }
+  return all
+}

@@ -1,0 +1,42 @@
+// Matches names with a regular expression from an app, which may have been written to take years.
+import { createContext, Script } from 'node:vm'
+import { hasCode } from '../../../base/errors.ts'
+import type { AgentOffers } from '../../../clients/mesos/agent-offers.ts'
+
+const longestMs = 300
+/** After so many slow expressions nobody waits for another one. */
+const mostSlow = 5
+
+interface Question {
+  pattern: RegExp
+  names: Iterable<string>
+  found: Set<string>
+}
+
+// Only what runs in a context of its own can be interrupted.
+const question: Question = { pattern: /^/, names: [], found: new Set() }
+const context = createContext(question)
+const script = new Script('for (const name of names) if (pattern.test(name)) found.add(name)')
+
+type Agents = readonly AgentOffers[]
+
+const slowOn = new WeakMap<Agents, Set<string>>()
+
+export const tookTooLong = (pattern: RegExp, agents: Agents): boolean =>
+  slowOn.get(agents)?.has(pattern.source) ?? false
+
+/** The names of these agents that match; undefined if it took too long, or others have before. */
+export function matching(pattern: RegExp, names: readonly string[], agents: Agents): ReadonlySet<string> | undefined {
+  const slow = slowOn.get(agents) ?? new Set()
+  if (slow.has(pattern.source) || slow.size >= mostSlow) return undefined
+  const found = new Set<string>()
+  Object.assign(question, { pattern, names: new Set(names), found })
+  try {
+    script.runInContext(context, { timeout: longestMs })
+    return found
+  } catch (thrown) {
+    if (!hasCode(thrown, 'ERR_SCRIPT_EXECUTION_TIMEOUT')) throw thrown
+    slowOn.set(agents, slow.add(pattern.source))
+    return undefined
+  }
+}

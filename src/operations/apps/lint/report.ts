@@ -1,0 +1,91 @@
+// Formats the findings of `apps lint`, for people or as SARIF.
+import { isAbsolute } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type { Severity } from '../../../base/severity.ts'
+import { counted } from '../../../base/text/list-some.ts'
+import { paint } from '../../../base/text/terminal.ts'
+import { table } from '../../../cli/table.ts'
+import type { LintFinding } from './lint.ts'
+import { explained } from './rules/index.ts'
+
+/** What runs has no lines. */
+const isLive = (file: string): boolean => file === 'live'
+
+/** Nobody reads more on a terminal. */
+const mostShown = 1000
+
+export function lintText(findings: readonly LintFinding[], workloads: number, colours: boolean): string {
+  const byPlace = Map.groupBy(findings.slice(0, mostShown), ({ file, app }) =>
+    isLive(file) ? app : `${file}  ${app}`.trimEnd(),
+  )
+  const parts = [...byPlace].map(
+    ([place, found]) => `${paint.bold(place, colours)}\n${findingsTable(found, colours)}\n`,
+  )
+  const rest = findings.length - mostShown
+  const more = rest > 0 ? [`${rest} more findings are only shown by --json.\n`] : []
+  return [...parts, ...more, summary(findings, workloads)].join('\n')
+}
+
+function findingsTable(found: readonly LintFinding[], colours: boolean): string {
+  // The line alone says where, unless several findings share it.
+  const onLine = Map.groupBy(found, ({ line }) => line)
+  const rows = found.flatMap(({ file, line, path, severity, message, suggestion, rule }) => {
+    const needsPath = path !== '' && (isLive(file) || (onLine.get(line)?.length ?? 0) > 1)
+    return [
+      [String(line), severity === 'error' ? paint.red(severity, colours) : severity, `${message} (${rule})`],
+      ...(needsPath ? [['', '', `at ${path}`]] : []),
+      ['', '', `→ ${suggestion}`],
+    ]
+  })
+  const head = ['line', 'severity', 'what is wrong, and what to do']
+  const from = found.some(({ file }) => isLive(file)) ? 1 : 0
+  const shown = rows.map(row => row.slice(from))
+  return table(head.slice(from), shown, [4, 8].slice(from), colours)
+}
+
+function summary(findings: readonly LintFinding[], workloads: number): string {
+  const count = (severity: Severity) => findings.filter(finding => finding.severity === severity).length
+  const found = (['error', 'warning', 'note'] as const).map(severity => counted(count(severity), severity)).join(', ')
+  const why = findings.length === 0 ? '' : '\nWhy a rule matters:  dcosctl apps lint --explain RULE'
+  return `${counted(workloads, 'definition')} checked: ${found}${why}`
+}
+
+const uriOf = (file: string): string =>
+  isAbsolute(file) ? pathToFileURL(file).href : file.split('/').map(encodeURIComponent).join('/')
+
+/** Names in it are no links (SARIF 2.1.0, 3.11.6 "Messages with embedded links"). */
+const withoutLinks = (text: string): string => text.replaceAll('](', '\\](')
+
+/** https://docs.oasis-open.org/sarif/sarif/v2.1.0 */
+export const sarif = (findings: readonly LintFinding[], version: string): object => ({
+  $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
+  version: '2.1.0',
+  runs: [
+    {
+      tool: {
+        driver: {
+          name: 'dcosctl apps lint',
+          version,
+          rules: explained.map(({ id, severity, why }) => ({
+            id,
+            fullDescription: { text: why },
+            defaultConfiguration: { level: severity },
+          })),
+        },
+      },
+      results: findings.map(({ rule, severity, file, line, path, message, suggestion, app }) => ({
+        ruleId: rule,
+        level: severity,
+        message: { text: withoutLinks(`${app === '' ? '' : `${app}: `}${message} To fix it: ${suggestion}.`) },
+        locations: [
+          {
+            ...(isLive(file)
+              ? {}
+              : { physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } } }),
+            ...(app === '' ? {} : { logicalLocations: [{ fullyQualifiedName: `${app} ${path}`.trimEnd() }] }),
+          },
+        ],
+      })),
+    },
+  ],
+})

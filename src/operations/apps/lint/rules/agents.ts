@@ -1,0 +1,99 @@
+// Finds apps that no agent of the cluster can run.
+import type { AgentSize } from '../../../../clients/mesos/agent-offers.ts'
+import { isTooSlow, valueOn, valuesNeeded } from '../constraints.ts'
+import { allowedPlaces, amountNames, isEnough, neededBy, neededParts, placesFor } from '../fitting.ts'
+import { usableRoles } from '../roles.ts'
+import { type LiveCluster, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
+import type { Workload } from '../workload.ts'
+
+export const noAgentFits: Rule = {
+  id: 'no-agent-fits',
+  severity: 'error',
+  why: 'The app waits for an agent that does not exist, and its deployment never ends.',
+  find: (workload, cluster) => {
+    if (!cluster || cluster.agents.length === 0 || workload.instances.number === 0) return []
+    if (placesFor(workload, cluster).length > 0) return tooManyInstances(workload, cluster)
+    const unsatisfied = unsatisfiedConstraints(workload, cluster)
+    return unsatisfied.length > 0 ? unsatisfied : tooLittleRoom(workload, cluster)
+  },
+}
+
+function unsatisfiedConstraints(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
+  const { constraints } = workload
+  const impossible = constraints.filter(constraint => allowedPlaces(workload, cluster, [constraint]).length === 0)
+  if (impossible.length > 0)
+    return impossible.flatMap(constraint => {
+      const { at, field, operator, value } = constraint
+      if (isTooSlow(constraint, cluster.agents))
+        return oneProblem(at, `It takes too long to match ${value} with the agents.`, 'write a simpler expression')
+      return oneProblem(
+        at,
+        `None of ${cluster.agents.length} agents satisfies ${[field, operator, value].filter(Boolean).join(' ')}.`,
+        'compare it with the attributes of your agents',
+      )
+    })
+  const [first] = constraints
+  return first && allowedPlaces(workload, cluster).length === 0
+    ? oneProblem(first.at, 'No agent satisfies all constraints together.', 'remove one of them')
+    : []
+}
+
+const units: Readonly<Record<keyof AgentSize, string>> = {
+  cpus: 'CPUs',
+  mem: 'MB of memory',
+  disk: 'MB of disk',
+  gpus: 'GPUs',
+}
+
+/** Some agents satisfy its constraints, but none is large enough. */
+function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
+  const { top, acceptedRoles, constraints } = workload
+  const places = allowedPlaces(workload, cluster)
+  if (places.every(({ room }) => room.cpus === 0)) {
+    const which = constraints.length > 0 ? 'agent that satisfies its constraints' : 'agent'
+    return oneProblem(
+      acceptedRoles.isThere ? acceptedRoles : top,
+      `No ${which} has resources of the role ${usableRoles(workload, cluster).join(' or ')}.`,
+      'compare "acceptedResourceRoles" with the roles of your agents',
+    )
+  }
+  const needs = neededBy(workload)
+  const says = (name: keyof AgentSize) => `${Number(needs[name].toFixed(3))} ${units[name]}`
+  const tooMuch = amountNames.flatMap(name => {
+    const most = places.reduce((largest, { room }) => Math.max(largest, room[name]), 0)
+    if (isEnough(most, needs[name])) return []
+    const at = neededParts(workload, name).find(({ isThere }) => isThere) ?? top
+    const has = most === 0 ? 'any' : `more than ${most}`
+    return [{ at, message: `It needs ${says(name)}, and no agent that it can use has ${has}.` }]
+  })
+  const all = amountNames.filter(name => needs[name] > 0).map(says)
+  const together = { at: top, message: `No agent that it can use has ${all.join(' and ')} at once.` }
+  return (tooMuch.length > 0 ? tooMuch : [together]).map(problem => ({
+    ...problem,
+    suggestion: 'ask for less, or add a larger agent',
+  }))
+}
+
+/** For UNIQUE and its like, which count how many instances have the same value. */
+function tooManyInstances(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
+  const wanted = workload.instances.number ?? 1
+  const limits = workload.constraints
+    .map(constraint => ({
+      constraint,
+      needed: valuesNeeded(constraint, wanted),
+      values: new Set<string | undefined>(),
+    }))
+    .filter(({ needed }) => needed > 1)
+  const isMet = ({ values, needed }: (typeof limits)[number]) => values.size >= needed
+  for (const { agent } of placesFor(workload, cluster)) {
+    if (limits.every(isMet)) return []
+    for (const { constraint, values } of limits) values.add(valueOn(agent, constraint.field))
+  }
+  return limits
+    .filter(limit => !isMet(limit))
+    .map(({ constraint: { at, field }, needed, values }) => ({
+      at,
+      message: `${wanted} instances need ${needed} different values of ${field}. The agents that they can use have ${values.size}.`,
+      suggestion: 'run fewer instances, or change the constraint',
+    }))
+}

@@ -1,0 +1,34 @@
+// Rules about forms that Marathon accepts, but shows differently.
+import { artifactOf } from '../../../../clients/marathon/rules/containers.ts'
+import { oneProblem, type Rule } from '../rule.ts'
+
+export const relativeId: Rule = {
+  id: 'relative-id',
+  severity: 'note',
+  why: 'Without a leading slash, the id depends on where the definition is used: alone, or in a group.',
+  find: ({ top }) => {
+    const at = top.at('id')
+    const isInGroup = at.path.some(key => key === 'apps' || key === 'pods')
+    if (!at.text || at.text.startsWith('/') || isInGroup) return []
+    return oneProblem(at, `The id ${at.text} has no leading slash.`, `write "/${at.text}"`)
+  },
+}
+
+export const oldField: Rule = {
+  id: 'old-field',
+  severity: 'note',
+  why: 'Marathon accepts the field, but has shown "fetch" instead since version 1.5. Your file then looks different from what runs.',
+  find: ({ top }) => {
+    const at = top.at('uris')
+    if (at.items.length === 0 || top.at('fetch').isThere) return []
+    const fixes = at.items.flatMap(({ path, text }) => (text === undefined ? [] : [{ path, value: artifactOf(text) }]))
+    return [
+      {
+        at,
+        message: '"uris" is the old name of "fetch".',
+        suggestion: 'write "fetch": [{"uri": …}], or let --fix do it',
+        ...(fixes.length === at.items.length ? { fixes: [{ path: at.path, name: 'fetch' }, ...fixes] } : {}),
+      },
+    ]
+  },
+}

@@ -1,0 +1,70 @@
+// Rules about health checks.
+
+import type { LocatedValue } from '../../../../clients/marathon/located-value.ts'
+import { everyContainer, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
+
+export const noHealthCheck: Rule = {
+  id: 'no-health-check',
+  severity: 'warning',
+  why: 'Without a health check, an instance counts as healthy as soon as its process runs. A deployment then replaces working instances with broken ones.',
+  find: ({ containers }) => {
+    // One check is enough to notice a broken pod, which is healthy only if all its containers are.
+    if (containers.some(({ healthChecks }) => healthChecks.length > 0)) return []
+    return containers.slice(0, 1).map(({ top }) => ({
+      at: top,
+      message: 'There is no health check.',
+      suggestion: 'add one, such as {"protocol": "MESOS_HTTP", "path": "/health", "portIndex": 0}',
+    }))
+  },
+}
+
+/** Commands that always succeed. */
+const alwaysTrue = /^(true|:|exit 0|echo\b[^|&;]*|\/bin\/true)$/
+
+const commandOf = (check: LocatedValue): LocatedValue => {
+  const ofPod = check.at('exec', 'command', 'shell')
+  return ofPod.isThere ? ofPod : check.at('command', 'value')
+}
+
+export const uselessHealthCheck: Rule = {
+  id: 'useless-health-check',
+  severity: 'warning',
+  why: 'A check that always succeeds, or whose failures have no effect, hides a broken app.',
+  find: everyContainer(({ healthChecks }) =>
+    healthChecks.flatMap((check): readonly RuleProblem[] => {
+      const command = commandOf(check)
+      if (alwaysTrue.test(command.text?.trim() ?? 'none'))
+        return oneProblem(command, 'This check always succeeds.', 'let it ask the app, for example with curl')
+      const failures = check.at('maxConsecutiveFailures')
+      if (failures.number !== 0) return []
+      return oneProblem(
+        failures,
+        'Instances that fail this check are never replaced.',
+        'set maxConsecutiveFailures to 3',
+      )
+    }),
+  ),
+}
+
+/** Seconds from the end of the grace period until an instance is killed. Our own choice. */
+const minGraceSeconds = 15
+
+export const impatientHealthCheck: Rule = {
+  id: 'impatient-health-check',
+  severity: 'warning',
+  why: 'A check that gives up quickly kills healthy instances when the network or the agent is slow for a moment, often all at once.',
+  find: everyContainer(({ healthChecks }) =>
+    healthChecks.flatMap(check => {
+      const [interval = 60, failures = 3] = [
+        check.at('intervalSeconds').number,
+        check.at('maxConsecutiveFailures').number,
+      ]
+      if (failures === 0 || interval * failures >= minGraceSeconds) return []
+      return oneProblem(
+        check,
+        `An instance is killed after ${interval * failures} s without an answer.`,
+        `allow at least ${minGraceSeconds} s: raise intervalSeconds or maxConsecutiveFailures`,
+      )
+    }),
+  ),
+}

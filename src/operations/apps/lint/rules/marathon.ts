@@ -1,0 +1,129 @@
+// Turns Marathon's own objections into findings. What it objects to is in `marathon/rules/`.
+import { closest } from '../../../../cli/did-you-mean.ts'
+import { idPattern } from '../../../../clients/marathon/rules/names.ts'
+import { hasNothing } from '../../../../clients/marathon/rules/shape.ts'
+import type { PlacedObjection } from '../objections.ts'
+import type { Explained, LiveCluster, RuleProblem } from '../rule.ts'
+
+export const marathonRules = {
+  id: {
+    id: 'invalid-id',
+    severity: 'error',
+    why: 'Marathon refuses the app. Since version 1.8 it also refuses ids that end in "restart", "tasks" or "versions", so an app may fail after an upgrade.',
+  },
+  value: {
+    id: 'invalid-value',
+    severity: 'error',
+    why: 'Marathon refuses the app: a field is missing, has the wrong type, or is out of range.',
+  },
+  definition: {
+    id: 'invalid-definition',
+    severity: 'error',
+    why: "Marathon refuses the app: its fields don't fit each other, other apps, or the cluster.",
+  },
+  constraint: { id: 'invalid-constraint', severity: 'error', why: 'Marathon refuses the app.' },
+  roles: {
+    id: 'accepted-resource-roles',
+    severity: 'error',
+    why: "Since DC/OS 2.1, Marathon refuses an app that accepts resources of a role that can't be its own.",
+  },
+  breaks: {
+    id: 'breaks-marathon',
+    severity: 'error',
+    why: 'Marathon stores the app, and then answers every request for a list of apps with error 500, until you delete this one.',
+  },
+  cluster: {
+    id: 'depends-on-cluster',
+    severity: 'warning',
+    why: 'Some clusters refuse this, and others accept it. With --live, yours decides. This warning fails the command only with --fail-on note.',
+  },
+  unknown: {
+    id: 'unknown-field',
+    severity: 'warning',
+    why: 'Marathon ignores fields that it does not know, so your setting has no effect.',
+  },
+  changed: {
+    id: 'not-as-written',
+    severity: 'warning',
+    why: 'Marathon accepts the app, but drops this setting or turns it into something else.',
+  },
+} as const satisfies Record<string, Explained>
+
+/** Undefined if it is not worth a finding. */
+export function problemOf(
+  objection: PlacedObjection,
+  cluster: LiveCluster | undefined,
+): readonly [Explained, RuleProblem] | undefined {
+  const { is, at, path, message, advice, dependsOn, since = 0 } = objection
+  const problem = { at, message, suggestion: advice }
+  if (is === 'unknown')
+    return isRemark(objection) ? undefined : [marathonRules.unknown, { ...problem, ...whereItBelongs(objection) }]
+  if (is === 'changed' || is === 'breaks') return [marathonRules[is], problem]
+  if (!cluster && dependsOn)
+    return [
+      marathonRules.cluster,
+      { at, message: `${message} That depends on ${dependsOn}.`, suggestion: `let --live decide, or ${advice}` },
+    ]
+  if (cluster && since > cluster.settings.minor)
+    return [
+      marathonRules.cluster,
+      { ...problem, message: `${message} Your Marathon accepts it, but 1.${since} refuses it.` },
+    ]
+  const corrected = { ...problem, ...correction(objection) }
+  if (path.at(-1) === 'id' && (path.length === 1 || objection.of.kind === 'group')) return [marathonRules.id, corrected]
+  if (path.includes('constraints')) return [marathonRules.constraint, corrected]
+  if (path.includes('acceptedResourceRoles')) return [marathonRules.roles, corrected]
+  return [is === 'malformed' ? marathonRules.value : marathonRules.definition, corrected]
+}
+
+/** People use these as comments, and to hold the anchors of YAML. */
+const remark = /^([_.#].*|x-.*|\$schema|\/\/.*|description|comments?|notes?)$/i
+
+/** Old versions of Marathon show an empty `storeUrls`. */
+const isRemark = ({ path, at }: PlacedObjection): boolean =>
+  remark.test(String(path.at(-1))) || (path[0] === 'storeUrls' && hasNothing(at.value))
+
+/** Fields that people often write too high up. */
+const homes = {
+  app: {
+    container: ['volumes', 'portMappings', 'docker'],
+    'container.docker': ['image', 'forcePullImage', 'privileged', 'parameters'],
+  },
+  pod: { scaling: ['instances'], 'scheduling.placement': ['constraints', 'acceptedResourceRoles'] },
+  group: {},
+}
+
+function whereItBelongs({ of: { kind }, path, at, known = [] }: PlacedObjection): Partial<RuleProblem> {
+  const name = String(path.at(-1))
+  const isVariable = at.at('secret').isThere || /^[A-Z][A-Z0-9_]+$/.test(name)
+  const home = isVariable
+    ? known.find(field => field.startsWith('env'))
+    : Object.entries<readonly string[]>(homes[kind]).find(([, names]) => path.length === 1 && names.includes(name))?.[0]
+  if (home) return { message: `Marathon ignores ${name} here.`, suggestion: `move it into "${home}"` }
+  const meant = closest(name, known)
+  return meant === undefined ? {} : { suggestion: `did you mean ${meant}?` }
+}
+
+function correction({ is, of, path, at, expected }: PlacedObjection): Partial<RuleProblem> {
+  const { text = '', value } = at
+  if (expected === 'text' && (typeof value === 'number' || typeof value === 'boolean')) {
+    const operator = path[0] === 'constraints' && path[2] === 2 && of.top.at(...path.slice(0, 2), 1).text
+    return {
+      ...(operator ? { message: `The value of ${operator} is not text.` } : {}),
+      suggestion: 'put its value in quotes, or let --fix do it',
+      fixes: [{ path: at.path, quoted: true }],
+    }
+  }
+  if (expected === 'number' && /^\d+(\.\d+)?$/.test(text))
+    return {
+      suggestion: `write ${Number(text)} without quotes, or let --fix do it`,
+      fixes: [{ path: at.path, value: Number(text) }],
+    }
+  const wrong = is === 'malformed' && path[0] === 'id' && text.split('/').find(part => !idPattern.test(part))
+  if (!wrong) return {}
+  const lower = wrong.toLowerCase()
+  return {
+    message: `"${wrong}" can't be part of an id.`,
+    ...(idPattern.test(lower) ? { suggestion: `write "${lower}"` } : {}),
+  }
+}

@@ -1,0 +1,110 @@
+// Rules about secrets and downloads. Findings never contain values.
+
+import type { LocatedValue } from '../../../../clients/marathon/located-value.ts'
+import { everyContainer, oneProblem, type Rule, type RuleProblem } from '../rule.ts'
+import type { Container } from '../workload.ts'
+
+const secretName = /(^|_)(SECRET|PASSWORD|PASSWD|PASS|PWD|TOKEN|CREDENTIALS?|API_?KEY|ACCESS_?KEY|PRIVATE_?KEY)(_|$)/i
+/** `DB_PASSWORD_FILE` is a path, and `TOKEN_TTL` a duration. */
+const aboutSecret = /_(FILE|PATH|URL|URI|TTL|EXPIRY|TIMEOUT|LENGTH|ID|NAME|ENABLED|REQUIRED)$/i
+const withPassword = /:\/\/[^/\s:@]*:[^/\s:@]+@/
+const isFilledInLater = (text: string): boolean => /^(\$\{.*\}|\{\{.*\}\}|\$\w+|%\w+%)$/.test(text)
+
+const isSecret = (name: string, value: LocatedValue): boolean => {
+  const { text } = value
+  if (!text || isFilledInLater(text)) return false
+  if (withPassword.test(text)) return true
+  return secretName.test(name) && !aboutSecret.test(name) && !/^(true|false|yes|no|\d{1,4}|\/[\w./-]+)$/i.test(text)
+}
+
+export const secretInEnvironment: Rule = {
+  id: 'secret-in-environment',
+  severity: 'warning',
+  why: 'Everybody who can see the app in Marathon or Mesos can read it, and it is in every backup of their state.',
+  find: everyContainer(({ variables }) =>
+    variables.flatMap(([name, at]) =>
+      isSecret(name, at)
+        ? oneProblem(
+            at,
+            withPassword.test(at.text ?? '')
+              ? `${name} contains a password.`
+              : `${name} looks like a secret in plain text.`,
+            `put it into the secret store, and refer to it: "${name}": {"secret": "NAME"}`,
+          )
+        : [],
+    ),
+  ),
+}
+
+const secretParameter = /[?&](access_?key|secret|password|token|sig|signature|x-amz-signature|api_?key)=[^&]+/i
+
+const artifactProblems = (
+  judge: (uri: string, container: Container) => Omit<RuleProblem, 'at'> | undefined,
+): Rule['find'] =>
+  everyContainer(container =>
+    container.artifacts.flatMap(at => {
+      const judged = at.text === undefined ? undefined : judge(at.text, container)
+      return judged ? [{ at, ...judged }] : []
+    }),
+  )
+
+export const credentialsInUrl: Rule = {
+  id: 'credentials-in-url',
+  severity: 'warning',
+  why: 'Everybody who can see the app in Marathon or Mesos can read the address, and it is written to the logs of the agents.',
+  find: artifactProblems(uri =>
+    withPassword.test(uri) || secretParameter.test(uri)
+      ? {
+          message: 'The address of this download contains credentials.',
+          suggestion: 'use an address without them, or download the file in the command, with a secret',
+        }
+      : undefined,
+  ),
+}
+
+const checksFiles = ({ commands }: Container): boolean =>
+  commands.some(({ text }) => /\b(sha\d*sum|shasum|b2sum|md5sum|gpgv?|cosign|openssl +dgst)\b/.test(text ?? ''))
+
+export const downloadWithoutChecksum: Rule = {
+  id: 'download-without-checksum',
+  severity: 'warning',
+  why: 'Mesos compares no checksums. Over plain HTTP or FTP, anybody on the way can replace the file, and the app runs it.',
+  find: artifactProblems((uri, container) =>
+    /^(http|ftp):\/\//i.test(uri) && !checksFiles(container)
+      ? {
+          message: 'Nothing protects this download: it is neither encrypted nor checked.',
+          suggestion: 'use https, or check its sha256 in the command first',
+        }
+      : undefined,
+  ),
+}
+
+export const downloadCanChange: Rule = {
+  id: 'download-can-change',
+  severity: 'note',
+  why: 'Mesos compares no checksums. HTTPS proves which server a file comes from, but somebody can replace the file on that server. Instances that start later then run the new file.',
+  find: artifactProblems((uri, container) =>
+    /^https:\/\//i.test(uri) && !checksFiles(container)
+      ? {
+          message: 'This file is downloaded without a checksum.',
+          suggestion: 'check its sha256 in the command first',
+        }
+      : undefined,
+  ),
+}
+
+const numericAddress = /^(?:https?|ftp):\/\/(?:[^/@]*@)?(\d+\.\d+\.\d+\.\d+|\[[\da-f:]+\])[:/]/i
+
+export const downloadFromOneMachine: Rule = {
+  id: 'download-from-one-machine',
+  severity: 'note',
+  why: 'While that machine is down, no new instance can start on an agent that lacks the file.',
+  find: artifactProblems(uri => {
+    const [, address] = numericAddress.exec(uri) ?? []
+    if (address === undefined) return undefined
+    return {
+      message: `The download seems to come from a single machine, ${address}.`,
+      suggestion: 'use a store that survives the loss of a machine, such as S3',
+    }
+  }),
+}

@@ -1,0 +1,160 @@
+// What fills the disks of a node, and what of it may be deleted, by one script. Pure parser beside it.
+
+import { Failed } from '../../base/errors.ts'
+import { type DiskPlaces, diskPlaces } from '../../cluster/dcos/disk-places.ts'
+import { binName } from '../../cluster/dcos/unused-folders.ts'
+import { type Deletable, type DeletableKind, deletableKinds, deletable as deletableSchema } from '../../plan/actions.ts'
+import { deletableFunctions } from './deletable.ts'
+
+/** Most things of one kind that are listed at a time; the next run finds the rest. */
+export const mostListed = 1000
+
+/** Seconds, also for a disk on which a task has made millions of files. What is left then has no size. */
+const measureTimeoutSeconds = 480
+
+/** Measures a folder for two minutes at most. Arguments: see `deletableFunctions`. */
+export const nodeDiskScriptFor = (
+  places: DiskPlaces,
+  timeoutSeconds = measureTimeoutSeconds,
+): string => `${deletableFunctions(places)}
+hasTime() { [ "$(($(date +%s) - now))" -lt ${timeoutSeconds} ]; }
+bytes() { hasTime && timeout 120 du -skx \${2-} -- "$1" 2>/dev/null | { ! read -r kib _ || echo $((kib * 1024)); }; }
+# Size and free space in KiB, and where it is mounted.
+disk() {
+  df -Pk -- "$1" | awk -v OFS='\\t' '
+    NR == 2 { size = $2; free = $4; for (field = 1; field <= 5; field++) sub(/^[^ ]+ +/, ""); print size, free, $0 }'
+}
+folder() { [ ! -d "$2" ] || printf 'use\\t%s\\t%s\\t%s\\n' "$(disk "$2")" "$1" "$(bytes "$2")"; }
+printf 'disk\\t%s\\n' "$(disk /)"
+folder 'sandboxes' "$agent/slaves"
+folder 'persistent volumes' "$agent/volumes"
+folder 'Mesos images' "$agent/store"
+folder 'DC/OS packages' "$dcos/packages"
+# Dumps and archives beside its data are not ZooKeeper's.
+for part in snapshot transactions; do folder 'ZooKeeper' "$zookeeper/$part/version-2"; done
+others=$(bytes "$zookeeper" --exclude=version-2)
+[ "\${others:-0}" -lt 1048576 ] || printf 'use\\t%s\\t%s\\t%s\\n' "$(disk "$zookeeper")" "other files in ZooKeeper's folder" "$others"
+folder 'logs' "$logs"
+data=$(docker info -f '{{.DockerRootDir}}')
+if [ -d "$data" ]; then
+  folder 'container logs' "$data/containers"
+  on=$(disk "$data")
+  docker system df --format '{{.Type}}{{"\\t"}}{{.Size}}' | while read -r line; do printf 'docker\\t%s\\t%s\\n' "$on" "$line"; done
+fi
+
+sayFolder() {
+  says=
+  case $1 in */${binName}) says='the rest of an earlier deletion' ;; esac
+  printf '%s\\t%s\\n' "$(bytes "$1")" "$says"
+}
+# The size of a thing, and what people call it.
+measure() {
+  hasTime || return 0
+  case $1 in
+    containers) docker inspect -s --type container -f '{{.SizeRw}}{{"\\t"}}{{.Name}}' "$2" | sed "s|$tab/|$tab|" ;;
+    images) docker inspect --type image -f '{{.Size}}{{"\\t"}}{{range .RepoTags}}{{.}} {{end}}' "$2" ;;
+    sandboxes) sayFolder "$agent/slaves/$2" ;;
+    packages) sayFolder "$dcos/packages/$2" ;;
+    journal) bytes "$journal/$2" ;;
+    zookeeper) bytes "$zookeeper/$2" ;;
+  esac
+}
+for kind in ${deletableKinds.join(' ')}; do
+  "$kind" | head -n ${mostListed} | while IFS=$tab read -r identity name; do
+    printf 'item\\t%s\\t%s\\t%s\\t%s\\n' "$kind" "$identity" "$name" "$(measure "$kind" "$name" </dev/null)"
+  done
+done
+echo end
+`
+
+export const nodeDiskScript = nodeDiskScriptFor(diskPlaces)
+
+interface MeasuredDisk {
+  /** Where it is mounted. */
+  readonly mount: string
+  readonly bytes: number
+  readonly free: number
+  /** The biggest first; null if measuring it took too long. */
+  readonly uses: readonly { readonly what: string; readonly bytes: number | null }[]
+}
+
+export interface NodeDisks {
+  readonly disks: readonly MeasuredDisk[]
+  readonly deletable: ReadonlyMap<DeletableKind, readonly Deletable[]>
+}
+
+/** More than the script asks for. */
+const mostDisks = 16
+
+const isCount = (text: string): boolean => /^\d{1,15}$/.test(text)
+
+/** Leaves out what no node would say. @throws Error if the answer is incomplete */
+export function readNodeDisks(output: string): NodeDisks {
+  const lines = output.split('\n').map(line => line.split('\t'))
+  if (!lines.some(([kind]) => kind === 'end')) throw new Failed('the script that looks at its disks did not finish')
+  const disks = new Map<string, MeasuredDisk & { readonly uses: { what: string; bytes: number | null }[] }>()
+  const deletable = new Map<DeletableKind, Deletable[]>()
+  for (const [kind, ...fields] of lines) {
+    if (kind === 'item') addItem(deletable, fields)
+    if (kind !== 'disk' && kind !== 'use' && kind !== 'docker') continue
+    const [kib = '', free = '', mount = '', what = '', size = ''] = fields
+    if (mount === '' || !isCount(kib) || !isCount(free)) continue
+    if (!disks.has(mount) && disks.size === mostDisks) continue
+    const disk = disks.get(mount) ?? { mount, bytes: Number(kib) * 1024, free: Number(free) * 1024, uses: [] }
+    disks.set(mount, disk)
+    if (kind === 'use') addUse(disk.uses, what, isCount(size) ? Number(size) : null)
+    if (kind === 'docker') disk.uses.push({ what: dockerNames.get(what) ?? `Docker ${what}`, bytes: dockerBytes(size) })
+  }
+  for (const { uses } of disks.values()) uses.sort((a, b) => sizeOf(b) - sizeOf(a))
+  return { disks: [...disks.values()], deletable }
+}
+
+function addUse(uses: { what: string; bytes: number | null }[], what: string, bytes: number | null): void {
+  const known = uses.at(-1)
+  if (known?.what !== what) uses.push({ what, bytes })
+  else known.bytes = known.bytes === null || bytes === null ? null : known.bytes + bytes
+}
+
+/** As the script calls the folder in which each kind lies. */
+const folders: Readonly<Record<DeletableKind, readonly string[]>> = {
+  containers: ['container logs', 'Docker containers'],
+  images: ['container logs', 'Docker images'],
+  sandboxes: ['sandboxes'],
+  packages: ['DC/OS packages'],
+  journal: ['logs'],
+  zookeeper: ['ZooKeeper'],
+}
+
+export const liesOn = ({ disks }: NodeDisks, kind: DeletableKind, mount: string): boolean =>
+  disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => folders[kind].includes(what)))
+
+/** What can't be measured in time is probably the biggest. */
+const sizeOf = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? Number.MAX_VALUE
+
+/** What can't stand in a plan is not deleted. */
+function addItem(deletable: Map<DeletableKind, Deletable[]>, fields: readonly string[]): void {
+  const [named, identity = '', name = '', bytes = '', says = ''] = fields
+  const kind = deletableKinds.find(each => each === named)
+  if (!kind || name === '') return
+  const items = deletable.get(kind) ?? []
+  const more = says.trim() === '' ? {} : { says: says.trim() }
+  const { data: item } = deletableSchema.safeParse({ name, identity, bytes: Number(bytes), ...more })
+  if (!item) return
+  items.push(item)
+  deletable.set(kind, items)
+}
+
+const dockerNames: ReadonlyMap<string, string> = new Map([
+  ['Images', 'Docker images'],
+  ['Containers', 'Docker containers'],
+  ['Local Volumes', 'Docker volumes'],
+  ['Build Cache', 'Docker build cache'],
+])
+
+const powers = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
+
+/** `1.092GB` (docker/go-units HumanSize); null for anything else. */
+function dockerBytes(text: string): number | null {
+  const [, amount, unit = ''] = /^([\d.]+)([kMGTP]?B)$/.exec(text) ?? []
+  return amount === undefined ? null : Math.round(Number(amount) * 1000 ** powers.indexOf(unit))
+}

@@ -1,0 +1,84 @@
+// Plans `disk --prune`: what may be deleted now, node by node. Changes nothing.
+
+import { freeDiskSpace } from '../../../runbooks/free-disk.ts'
+import { refused } from '../../base/errors.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import type { World } from '../../cluster/context/world.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import { notes } from '../../plan/words.ts'
+import { liesOn, mostListed, type NodeDisks } from './node-disks.ts'
+import { diskLimitsOf, type SurveyedDisks } from './survey-disks.ts'
+
+/** All of a plan is in memory, and in the journal of its run. */
+const mostPlanned = 20_000
+
+/** Undefined if there is nothing to delete. @throws DcosctlError REFUSED if the agents can't be listed */
+export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks, mount?: string): DcosPlan | undefined {
+  if (noAgents !== undefined)
+    throw refused(`The agents can't be listed: ${noAgents}.`, 'free the masters only:  dcosctl disk --prune --masters')
+  const all = nodes.flatMap(each => {
+    const address = world.nodes.get(each.node)?.address
+    return 'error' in each || address === undefined ? [] : [{ ...each, address }]
+  })
+  const { planned, isAll } = biggest(mount === undefined ? all : onlyOn(mount.replace(/(.)\/+$/, '$1'), all))
+  const found = planned.flatMap(({ deletable }) => [...deletable])
+  if (found.length === 0) return undefined
+  const has = (kind: string) => found.some(([each]) => each === kind)
+  const silent = nodes.flatMap(each => ('error' in each ? [each.node] : []))
+  const { disk } = world.file
+  return freeDiskSpace({
+    cluster: world.file.cluster,
+    limits: diskLimitsOf(world),
+    nodes: planned,
+    mayLackZookeeper: mount !== undefined && has('zookeeper'),
+    notes: notes(
+      'Only what is listed here is deleted, and only if it is still unused and unchanged by then.',
+      has('images') &&
+        'Docker downloads an image again when a task needs it. Layers that images share are counted more than once.',
+      has('sandboxes') && 'Sandboxes contain the output of finished tasks. No backup contains it.',
+      has('packages') &&
+        `The active packages, those of the version before, and all from the last ${disk.packagesAfter} are kept.`,
+      has('journal') && `The journal of the last ${disk.journalAfter} is kept.`,
+      has('zookeeper') &&
+        `The newest ${disk.zookeeperSnapshots} snapshots of ZooKeeper and the logs that they need are kept.`,
+      (!isAll || found.some(([, items]) => items.length >= mostListed)) &&
+        'There is more than one run can delete. Run it again for the rest.',
+      silent.length > 0 && `Not included, because they can't be reached: ${listSome(silent)}.`,
+    ),
+  })
+}
+
+/** @throws DcosctlError REFUSED if no node has such a disk */
+function onlyOn<N extends NodeDisks>(mount: string, nodes: readonly N[]): readonly N[] {
+  const mounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
+  if (!mounts.has(mount))
+    throw refused(
+      `dcosctl knows nothing to delete on ${mount}, only on ${listSome([...mounts]) || 'nodes that answer'}.`,
+      'see the disks:  dcosctl disk',
+    )
+  return nodes.map(node => ({
+    ...node,
+    deletable: new Map([...node.deletable].filter(([kind]) => liesOn(node, kind, mount))),
+  }))
+}
+
+type OfNode = Pick<NodeDisks, 'deletable'>
+
+/** The biggest things. Of ZooKeeper all: a snapshot may not outlive the logs that belong to it. */
+function biggest<N extends OfNode>(nodes: readonly N[]): { readonly planned: readonly N[]; readonly isAll: boolean } {
+  const all = nodes.flatMap(({ deletable }) =>
+    [...deletable].flatMap(([kind, items]) => (kind === 'zookeeper' ? [] : items)),
+  )
+  if (all.length <= mostPlanned) return { planned: nodes, isAll: true }
+  const chosen = new Set(all.toSorted((a, b) => b.bytes - a.bytes).slice(0, mostPlanned))
+  const planned = nodes.map(node => ({
+    ...node,
+    deletable: new Map(
+      [...node.deletable].flatMap(([kind, items]) => {
+        const some = kind === 'zookeeper' ? items : items.filter(item => chosen.has(item))
+        return some.length > 0 ? [[kind, some] as const] : []
+      }),
+    ),
+  }))
+  return { planned, isAll: false }
+}

@@ -1,0 +1,47 @@
+// What `dcosctl disk` answers: disks, how soon each is full, and what could be deleted.
+
+import { DcosctlError } from '../../base/errors.ts'
+import { listSome } from '../../base/text/list-some.ts'
+import { type DiskReading, fullIn } from './growth.ts'
+import type { SurveyedDisks } from './survey-disks.ts'
+
+export type DiskReport = ReturnType<typeof reportDisks>
+export type ReportedDisk = DiskReport['disks'][number]
+
+export function reportDisks({ nodes, noAgents }: SurveyedDisks, past: readonly DiskReading[], now: Date) {
+  const answered = nodes.filter(each => 'disks' in each)
+  const disks = answered.flatMap(({ node, disks: measured }) =>
+    measured.map(disk => ({ node, ...disk, fullIn: fullIn(past, { node, ...disk }, now) })),
+  )
+  return {
+    disks,
+    deletable: answered.flatMap(({ node, deletable }) =>
+      [...deletable].map(([kind, items]) => ({
+        node,
+        kind,
+        count: items.length,
+        bytes: items.reduce((sum, { bytes }) => sum + bytes, 0),
+      })),
+    ),
+    failed: nodes.filter(each => 'error' in each),
+    hasHistory: disks.some(disk => disk.fullIn !== undefined),
+    ...(noAgents === undefined ? {} : { noAgents }),
+  }
+}
+
+/** If a part of the answer is missing. */
+export function missingDisks({ failed, noAgents }: DiskReport): DcosctlError | undefined {
+  const missing = [
+    ...(noAgents === undefined ? [] : [`The agents can't be listed: ${noAgents}.`]),
+    ...(failed.length === 0
+      ? []
+      : [
+          `No answer from ${listSome(
+            failed.map(({ node, error }) => `${node}: ${error}`),
+            '; ',
+          )}.`,
+        ]),
+  ]
+  if (missing.length === 0) return undefined
+  return new DcosctlError('CHECK_FAILED', { what: missing.join(' '), next: ['see what is wrong:  dcosctl check'] })
+}

@@ -1,0 +1,17 @@
+// Finds the options that a version of a package does not have. Cosmos ignores them without a word.
+import { withoutLineBreaks } from '../../base/line-breaks.ts'
+import { isObject } from '../../base/same-json.ts'
+
+/** Returns names such as `storage.host-volume`, never values. `schema`: the package's `config`, a JSON Schema. */
+export function findIgnoredOptions(options: unknown, schema: unknown, prefix = ''): readonly string[] {
+  if (!isObject(options) || !isObject(schema) || !isObject(schema.properties)) return []
+  const { properties } = schema
+  // Such a section takes names of the operator's choice, or names more options under conditions.
+  const isOpen =
+    isObject(schema.additionalProperties) ||
+    ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in schema)
+  return Object.entries(options).flatMap(([name, value]) => {
+    if (Object.hasOwn(properties, name)) return findIgnoredOptions(value, properties[name], `${prefix}${name}.`)
+    return isOpen ? [] : [withoutLineBreaks(prefix + name)]
+  })
+}

@@ -1,0 +1,36 @@
+// Whether a framework still uses what is about to be freed. Asked when the plan is made, and again before each change.
+
+import { Failed } from '../../base/errors.ts'
+import { frameworksOf, type MesosFramework } from '../../clients/mesos/frameworks.ts'
+import type { World } from '../../cluster/context/world.ts'
+import { serviceKey } from '../../cluster/dcos/service-name.ts'
+import { leadingMesos } from '../../cluster/discovery/mesos-leader.ts'
+import { usersOf } from './left-behind.ts'
+
+interface Freed {
+  /** Its key. */
+  readonly framework: string
+  readonly roles: readonly string[]
+}
+
+/** Why nothing may be freed; undefined if Mesos knows no reason. That it is inactive or missing proves nothing. */
+function whyInUse({ framework, roles }: Freed, frameworks: readonly MesosFramework[]): string | undefined {
+  const own = frameworks.filter(({ name }) => serviceKey(name) === framework)
+  const connected = own.find(each => each.connected)
+  if (connected) return `${connected.name} is connected to Mesos (${connected.id})`
+  const tasks = own.reduce((sum, each) => sum + each.tasks, 0)
+  if (tasks > 0) return `Mesos still has ${tasks} of its tasks`
+  for (const role of roles) {
+    const others = usersOf(role, frameworks).filter(user => user !== framework)
+    if (others.length > 0) return `the role ${role} is also used by ${others.join(', ')}`
+  }
+  return undefined
+}
+
+/** @returns the leading master. @throws Error if the framework has come back */
+export async function assertNotInUse(world: World, freed: Freed) {
+  const mesos = await leadingMesos(world)
+  const why = whyInUse(freed, await frameworksOf(mesos))
+  if (why !== undefined) throw new Failed(`${why}. Nothing was freed in this step`)
+  return mesos
+}

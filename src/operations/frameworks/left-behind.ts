@@ -1,0 +1,109 @@
+// Puts together what Mesos and ZooKeeper know of each framework: its state, its reservations, its znodes. Pure.
+
+import type { MesosFramework } from '../../clients/mesos/frameworks.ts'
+import { type Reservations, type Reserved, volumeOf } from '../../clients/mesos/reservations.ts'
+import { serviceKey, serviceOfRole } from '../../cluster/dcos/service-name.ts'
+import type { ServiceZnodes } from './znodes.ts'
+
+interface Volume {
+  readonly id: string
+  readonly role: string
+  readonly mib: number
+}
+
+/** What is reserved for a framework on one agent. */
+export interface ReservedOnAgent {
+  readonly agent: string
+  readonly hostname: string
+  readonly roles: readonly string[]
+  readonly cpus: number
+  readonly mem: number
+  /** MiB, volumes included. */
+  readonly disk: number
+  readonly volumes: readonly Volume[]
+}
+
+export interface Framework {
+  /** As Mesos has it, else as ZooKeeper or the role has it. */
+  readonly name: string
+  /** One for all ways to write the name. */
+  readonly key: string
+  /** unknown: Mesos doesn't know it, and can't say whether it was removed. */
+  readonly state: MesosFramework['is'] | 'unknown'
+  readonly isConnected: boolean
+  readonly removedAt: string | null
+  readonly tasks: number
+  readonly reservations: readonly ReservedOnAgent[]
+  /** Frameworks that use the same role: nobody can tell whose the reservations are. */
+  readonly sharedBy: readonly string[]
+  readonly znodes: ServiceZnodes | null
+}
+
+const order = ['registered', 'inactive', 'removed'] as const
+
+/** Sorted by name. */
+export function leftBehind(
+  frameworks: readonly MesosFramework[],
+  { agents }: Reservations,
+  znodes: ReadonlyMap<string, ServiceZnodes>,
+): readonly Framework[] {
+  const known = Map.groupBy(frameworks, ({ name }) => serviceKey(name))
+  const reserved = Map.groupBy(
+    agents.flatMap(({ id, hostname, reserved: all }) => all.map(each => ({ ...each, agent: id, hostname }))),
+    ({ role }) => ownerOf(role, frameworks, key => known.has(key) || znodes.has(key)),
+  )
+  return [...new Set([...known.keys(), ...reserved.keys(), ...znodes.keys()])].sort().map(key => {
+    const own = (known.get(key) ?? []).toSorted((a, b) => order.indexOf(a.is) - order.indexOf(b.is))
+    const [now] = own
+    const held = reserved.get(key) ?? []
+    const users = held.flatMap(({ role }) => usersOf(role, frameworks)).filter(user => user !== key)
+    return {
+      name: now?.name ?? key,
+      key,
+      state: now?.is ?? 'unknown',
+      removedAt: now?.removedAt ?? null,
+      isConnected: own.some(({ connected }) => connected),
+      tasks: own.reduce((sum, { tasks }) => sum + tasks, 0),
+      reservations: [...Map.groupBy(held, ({ agent }) => agent).values()].map(onAgent),
+      sharedBy: [...new Set(users)].sort(),
+      znodes: znodes.get(key) ?? null,
+    }
+  })
+}
+
+/** Keys of the frameworks that use a role, removed ones included. */
+export const usersOf = (role: string, frameworks: readonly MesosFramework[]): readonly string[] => [
+  ...new Set(frameworks.filter(({ roles }) => roles.includes(role)).map(({ name }) => serviceKey(name))),
+]
+
+/**
+ * The SDK service that the role is named after: any other framework can register with that role, and its cleanup would
+ * delete the service's volumes. Else the only framework that uses it, else nobody: then it stands for itself.
+ */
+function ownerOf(role: string, frameworks: readonly MesosFramework[], isThere: (key: string) => boolean): string {
+  const service = serviceOfRole(role)
+  if (service !== undefined && isThere(service)) return service
+  const [only, ...others] = usersOf(role, frameworks)
+  if (others.length > 0) return role
+  return only ?? service ?? role
+}
+
+type Held = Reserved & { readonly agent: string; readonly hostname: string }
+
+function onAgent(held: readonly Held[]): ReservedOnAgent {
+  const sum = (name: string) =>
+    held.reduce((total, { resource }) => total + (resource.name === name ? (resource.scalar?.value ?? 0) : 0), 0)
+  const [{ agent, hostname } = { agent: '', hostname: '' }] = held
+  return {
+    agent,
+    hostname,
+    roles: [...new Set(held.map(({ role }) => role))].sort(),
+    cpus: sum('cpus'),
+    mem: sum('mem'),
+    disk: sum('disk'),
+    volumes: held.flatMap(({ role, resource }) => {
+      const id = volumeOf(resource)
+      return id === undefined ? [] : [{ id, role, mib: resource.scalar?.value ?? 0 }]
+    }),
+  }
+}

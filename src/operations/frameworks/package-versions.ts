@@ -1,0 +1,97 @@
+// Which versions of a package are newer, how to get there, and which DC/OS needs. Pure.
+
+import type { Release } from '../../cluster/discovery/cosmos.ts'
+import { compareNames } from '../../plan/facts/ranks.ts'
+
+const preview = /-(alpha|beta|rc).*/i
+
+const compareVersions = (a: string, b: string): number =>
+  compareNames(a.replace(preview, ''), b.replace(preview, '')) ||
+  Number(preview.test(b)) - Number(preview.test(a)) ||
+  compareNames(a, b)
+
+export const precedes = (version: string, other: string): boolean => compareVersions(version, other) < 0
+
+/** Each list has the highest version first. */
+export interface Upgrades {
+  /** Those of `newer` that the package allows in one step. */
+  readonly upgradesTo: readonly string[]
+  readonly newer: readonly string[]
+  /** Higher but released earlier, or lower but released later. */
+  readonly unclear: readonly string[]
+}
+
+/**
+ * Neither the version nor the release number alone tells what is newer. Packages have changed their
+ * numbering (kibana went from 4.5.3 to 2.0.0-5.5.1), and old lines get late fixes (marathon 1.4.12
+ * came after 1.6.490). `releases`: release numbers by version. `direct`: what Cosmos allows in one step.
+ */
+export function findUpgrades(
+  installed: string,
+  releases: ReadonlyMap<string, number>,
+  direct: readonly string[],
+): Upgrades {
+  const own = releases.get(installed)
+  // A number that is there twice shows several repositories, and each counts by itself.
+  const hasOrder = own !== undefined && new Set(releases.values()).size === releases.size
+  const isHigher = (version: string) => precedes(installed, version)
+  const isLater = (version: string) => (hasOrder ? (releases.get(version) ?? own) > own : isHigher(version))
+  const isNewer = (version: string) => isHigher(version) && (isLater(version) || direct.includes(version))
+  const all = [...releases.keys()].toSorted((a, b) => compareVersions(b, a))
+  const newer = all.filter(isNewer)
+  return {
+    upgradesTo: newer.filter(version => direct.includes(version)),
+    newer,
+    unclear: all.filter(version => !isNewer(version) && isHigher(version) !== isLater(version)),
+  }
+}
+
+export const allows = (versions: readonly string[], version: string): boolean =>
+  versions.includes('*') || versions.includes(version)
+
+/** The fewest upgrades that end with `to`; empty if none lead there. */
+export function stepsTo(
+  from: string,
+  to: string,
+  releases: readonly Pick<Release, 'version' | 'upgradesFrom'>[],
+): readonly string[] {
+  const ways = new Map<string, readonly string[]>([[from, []]])
+  // Breadth first: the loop also visits what it adds.
+  for (const [reached, way] of ways)
+    for (const { version, upgradesFrom } of releases)
+      if (!ways.has(version) && precedes(reached, version) && allows(upgradesFrom, reached))
+        ways.set(version, [...way, version])
+  return ways.get(to) ?? []
+}
+
+/** The oldest that were tested with DC/OS 2.2 (mesosphere/dcos-docs-site, version-policy). */
+const oldestTested = new Map([
+  ['cassandra', '2.4'],
+  ['confluent-kafka', '2.5'],
+  ['confluent-zookeeper', '2.5'],
+  ['datastax-dse', '2.4'],
+  ['datastax-ops', '2.4'],
+  ['edgelb', '1.2'],
+  ['elastic', '2.7'],
+  ['hdfs', '2.5'],
+  ['jenkins', '3.5'],
+  ['kafka', '2.4'],
+  ['kafka-zookeeper', '2.6'],
+  ['kibana', '2.7'],
+  ['marathon', '1.6'],
+  ['marathon-lb', '1.12'],
+  ['spark', '2.11'],
+  ['spark-history', '2.11'],
+])
+
+export type Need =
+  | { readonly needsUpgrade: 'yes'; readonly atLeast: string }
+  | { readonly needsUpgrade: 'no' | 'unknown' }
+
+/** Cosmos can't tell: packages name the oldest DC/OS that they run on, but never the newest. */
+export function needOf(name: string, version: string, dcos: string | null): Need {
+  const [atLeast, number] = [oldestTested.get(name), /^v?(\d.*)/.exec(version)?.[1]]
+  if (!atLeast || !number || !dcos || !precedes(dcos, '2.3')) return { needsUpgrade: 'unknown' }
+  if (!precedes(number, atLeast)) return { needsUpgrade: 'no' }
+  return precedes(dcos, '2.2') ? { needsUpgrade: 'unknown' } : { needsUpgrade: 'yes', atLeast }
+}

@@ -1,0 +1,48 @@
+// Tells you what `init` has set up for backups, and what you must keep.
+
+import { signingFor } from '../../cluster/context/open-store.ts'
+import { fingerprint } from '../../formats/ssh-key.ts'
+import type { BackupSetup } from './backup-setup.ts'
+import { formatStore } from './store-flag.ts'
+
+export interface BackupsJson {
+  readonly store: string
+  /** Empty if backups are not encrypted. */
+  readonly recipients: readonly string[]
+  readonly newAgeKey: string | null
+  /** Null if this account's signing key is unusable. */
+  readonly signer: string | null
+}
+
+/** The last lines of an `init` without these flags. */
+export const backupHint = `For backups, add a store to the file, or delete it and run init again with
+--store and one of --new-age-key, --encrypt-to and --no-encryption.`
+
+/** Makes this account's signing key if there is none: its fingerprint belongs with the age key. */
+export async function reportBackupSetup({
+  store,
+  encryption,
+  newKey,
+}: BackupSetup): Promise<{ readonly text: string; readonly json: BackupsJson }> {
+  const own = await signingFor({ signers: [] }, process.env).ownOrNewKey()
+  const signer = own.is === 'usable' ? fingerprint(own.key.publicKey) : null
+  const lines = [`Backups go to ${formatStore(store)}, ${encryption === 'none' ? 'not encrypted' : 'encrypted'}.`]
+  if (newKey)
+    lines.push(
+      'Move this new key off this host. Backups are taken without it, but it opens',
+      "them, and dcosctl can't make it again:",
+      `  ${newKey.path}`,
+    )
+  if (own.is === 'unusable') lines.push(`Warning: backups will not be signed: ${own.path}: ${own.why}`)
+  else
+    lines.push(
+      `Keep the signer's fingerprint ${encryption === 'none' ? 'away from this host' : 'together with the key'}. If this host is lost,`,
+      'it proves which backups are yours:',
+      `  ${signer}`,
+    )
+  const recipients = encryption === 'none' ? [] : encryption
+  return {
+    text: lines.join('\n'),
+    json: { store: formatStore(store), recipients, newAgeKey: newKey?.path ?? null, signer },
+  }
+}

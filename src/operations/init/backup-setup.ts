@@ -1,0 +1,135 @@
+// Sets up backups for a new cluster file: the store, the encryption and the keys.
+
+import { mkdir, rm, rmdir } from 'node:fs/promises'
+import { dirname, resolve } from 'node:path'
+import { because, wrongUsage } from '../../base/errors.ts'
+import { syncFolder } from '../../base/files/whole-file.ts'
+import { Secret } from '../../base/secret.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { whyNoRecipient } from '../../cluster/config/age-recipient.ts'
+import { type BackupSettings, writeNew } from './cluster-file.ts'
+import { exists, identify, isInside, requireCreatable, requireExpanded } from './paths.ts'
+import { checkStore, parseStoreFlag, type StoreSetting } from './store-flag.ts'
+
+export interface BackupFlags {
+  readonly store: string | undefined
+  readonly endpoint: string | undefined
+  readonly region: string | undefined
+  readonly 'encrypt-to': readonly string[] | undefined
+  readonly 'new-age-key': string | undefined
+  readonly 'no-encryption': boolean | undefined
+}
+
+interface NewAgeKey {
+  readonly path: string
+  readonly recipient: string
+  readonly identity: Secret
+}
+
+export interface BackupSetup extends BackupSettings {
+  readonly newKey: NewAgeKey | undefined
+}
+
+export const hasBackupFlags = (flags: BackupFlags): boolean =>
+  (flags.store ?? flags['encrypt-to'] ?? flags['new-age-key']) !== undefined || flags['no-encryption'] === true
+
+/**
+ * Checks the flags, and writes nothing. Returns undefined if none of them is given.
+ * @param path of the cluster file
+ * @throws DcosctlError
+ */
+export async function planBackupSetup(flags: BackupFlags, path: string): Promise<BackupSetup | undefined> {
+  const { 'encrypt-to': recipients = [], 'new-age-key': keyFile, 'no-encryption': isPlain = false } = flags
+  const isEncrypted = recipients.length > 0 || keyFile !== undefined
+  if (!hasBackupFlags(flags)) return undefined
+  if (flags.store === undefined)
+    throw wrongUsage('Say where the backups go, too.', 'add:  --store DIRECTORY  or  --store s3://BUCKET/PREFIX')
+  if (isEncrypted === isPlain)
+    throw wrongUsage(
+      isPlain ? '--no-encryption contradicts --encrypt-to and --new-age-key.' : 'Say who can read the backups.',
+      'whoever has a new key:  --new-age-key FILE',
+      'whoever has a key that exists:  --encrypt-to age1…',
+      'or everybody who can read the store:  --no-encryption',
+    )
+  for (const recipient of recipients) checkRecipient(recipient)
+  const store = parseStoreFlag(flags.store, flags)
+  const newKey = keyFile === undefined ? undefined : await generateAgeKey(await checkKeyFile(keyFile, store, path))
+  await requireCreatable(path)
+  if ('directory' in store && (await isSameFile(store.directory, path)))
+    throw wrongUsage('--store names the cluster file.', 'choose another folder')
+  await checkStore(store)
+  const encryption = [...new Set([...(newKey ? [newKey.recipient] : []), ...recipients])]
+  return { store, encryption: isPlain ? 'none' : encryption, newKey }
+}
+
+const isSameFile = async (one: string, other: string): Promise<boolean> =>
+  (await identify(one)) === (await identify(other))
+
+/** Quotes only what looks like a public key: people paste the private one by mistake. */
+function checkRecipient(text: string): void {
+  if (!/^age1\w+$/.test(text))
+    throw wrongUsage(
+      '--encrypt-to takes the public key of age, which begins with age1.',
+      'print it from a key file:  age-keygen -y FILE',
+    )
+  const why = whyNoRecipient(text)
+  if (why !== undefined) throw wrongUsage(`--encrypt-to ${text} ${why}`)
+}
+
+/** Returns its absolute path. */
+async function checkKeyFile(typed: string, store: StoreSetting, clusterFile: string): Promise<string> {
+  if (typed.trim() === '' || typed === '-' || typed.endsWith('/') || /^[^/]*:/.test(typed))
+    throw wrongUsage('--new-age-key takes the name of a new file on this host.', 'for example:  --new-age-key age.key')
+  requireExpanded('--new-age-key', typed)
+  const path = resolve(typed)
+  if ('directory' in store && (await isInside(store.directory, path)))
+    throw wrongUsage(
+      `${path} is in the store ${store.directory}. Whoever gets the backups would get their key, too.`,
+      'choose a file outside the store:  --new-age-key FILE',
+    )
+  for (const own of [clusterFile, `${clusterFile}.known_hosts`])
+    if (await isSameFile(path, own))
+      throw wrongUsage(`init needs ${own} for itself.`, 'choose another:  --new-age-key FILE')
+  if (await exists(path))
+    throw wrongUsage(
+      `${path} already exists, and init never overwrites a key.`,
+      'choose another file:  --new-age-key FILE',
+      `or, if it is an age key, use it:  --encrypt-to "$(age-keygen -y ${quoteIfNeeded(path)})"`,
+    )
+  await requireCreatable(path)
+  return path
+}
+
+async function generateAgeKey(path: string): Promise<NewAgeKey> {
+  const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
+  const identity = await generateX25519Identity()
+  return { path, recipient: await identityToRecipient(identity), identity: new Secret(identity) }
+}
+
+/**
+ * Creates the store's folder and the key, then the cluster file. If one fails, it removes what it
+ * has created, so that the same command can be typed again.
+ * @throws DcosctlError USAGE
+ */
+export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile: () => Promise<void>): Promise<void> {
+  const undo: (() => Promise<void>)[] = []
+  try {
+    if ('directory' in store && !(await exists(store.directory))) {
+      await mkdir(store.directory, { mode: 0o700 }).catch((error: unknown) => {
+        throw wrongUsage(`${store.directory} can't be created: ${because(error)}.`)
+      })
+      undo.push(() => rmdir(store.directory))
+    }
+    if (newKey) {
+      const { path, recipient, identity } = newKey
+      // In the format of age-keygen.
+      await writeNew(path, `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${identity.reveal()}\n`)
+      undo.push(() => rm(path))
+      await syncFolder(dirname(path))
+    }
+    await writeFile()
+  } catch (error) {
+    await Promise.allSettled(undo.map(step => step()))
+    throw error
+  }
+}

@@ -1,0 +1,115 @@
+// Writes the first cluster file.
+
+import { existsSync } from 'node:fs'
+import { open, rm } from 'node:fs/promises'
+import { stringify } from 'yaml'
+import { because, wrongUsage } from '../../base/errors.ts'
+import { parseClusterFile } from '../../cluster/config/load.ts'
+import type { DiscoveredCluster } from './discover.ts'
+import type { DiscoveredEnsemble } from './ensemble.ts'
+import type { Access } from './logins.ts'
+import type { StoreSetting } from './store-flag.ts'
+
+export interface BackupSettings {
+  readonly store: StoreSetting
+  readonly encryption: 'none' | readonly string[]
+}
+
+interface FileOptions {
+  readonly name: string | undefined
+  /** Path of the JSON schema, with which editors complete and check the file. */
+  readonly schema: string
+  readonly backups?: BackupSettings | undefined
+}
+
+/** Call it before asking any questions. @throws DcosctlError USAGE */
+export function refuseExisting(path: string): void {
+  if (!existsSync(path)) return
+  throw wrongUsage(
+    `${path} already exists, and init never overwrites a cluster file.`,
+    'choose another file:  --config FILE',
+  )
+}
+
+/** @throws DcosctlError USAGE if it can't be written */
+export async function writeClusterFile(
+  path: string,
+  found: DiscoveredCluster | (DiscoveredEnsemble & { readonly clusterId: string }),
+  { name, schema, backups }: FileOptions,
+): Promise<void> {
+  const isEnsemble = 'members' in found
+  const text = [
+    `# yaml-language-server: $schema=${schema}`,
+    '# The cluster file of dcosctl. Every key is checked; dcosctl says what it does not know.',
+    isEnsemble ? ensembleFileText(found, found.clusterId, name) : clusterFileText(found, name),
+    '# Where backups go, and for whom they are encrypted (age recipients, or the word none):',
+    backups ? stringify({ store: backups.store, encryption: backups.encryption }, { lineWidth: 0 }) : storeHints,
+    ...(isEnsemble ? [] : [upgradeHints]),
+  ].join('\n')
+  const parsed = parseClusterFile(text)
+  if ('findings' in parsed)
+    throw new Error(`the cluster file that was made has findings: ${JSON.stringify(parsed.findings)}`)
+  await writeNew(path, text)
+}
+
+/** Never overwrites a file, and leaves no half of one. @throws DcosctlError USAGE */
+export async function writeNew(path: string, text: string): Promise<void> {
+  try {
+    const file = await open(path, 'wx', 0o600)
+    try {
+      await file.writeFile(text)
+      await file.sync()
+    } catch (error) {
+      await rm(path, { force: true })
+      throw error
+    } finally {
+      await file.close()
+    }
+  } catch (error) {
+    throw wrongUsage(`${path} can't be written: ${because(error)}.`)
+  }
+}
+
+export const sshKeys = (access: Access): Partial<Access> => ({
+  ...(access.user ? { user: access.user } : {}),
+  ...(access.jump ? { jump: access.jump } : {}),
+  ...(access.identities.length > 0 ? { identities: [...access.identities] } : {}),
+  ...(access.knownHosts.length > 0 ? { knownHosts: [...access.knownHosts] } : {}),
+})
+
+const storeHints = `# store: { s3: { bucket: my-backups, region: eu-central-1 } }
+# store: { directory: /srv/backups }
+# encryption: [age1…]
+`
+
+const upgradeHints = `# The node upgrade script that the bootstrap node generated, and how agents are upgraded:
+# upgrade:
+#   scriptUrl: http://bootstrap.example/upgrade/…/dcos_node_upgrade.sh
+#   agents: { atMost: 2, canaries: 1, soak: 5m }
+`
+
+const ensembleFileText = ({ members, access }: DiscoveredEnsemble, id: string, name = 'zookeeper'): string =>
+  stringify({ kind: 'zookeeper', cluster: { name, id }, members, ssh: sshKeys(access) })
+
+function clusterFileText(
+  { clusterId, clusterName, masters, agents, access, jumpMaster }: DiscoveredCluster,
+  name: string | undefined,
+): string {
+  return stringify({
+    cluster: { name: name ?? nameFrom(clusterName), id: clusterId },
+    masters: masters.map(({ name: its, address, host }) => ({
+      name: its,
+      address,
+      host,
+      ...(address === jumpMaster && { jump: 'none' }),
+    })),
+    nodes: Object.fromEntries(agents.map(agent => [agent.address, { name: agent.name }])),
+    ssh: sshKeys(access),
+  })
+}
+
+/** Mesos' name of the cluster, with dashes for characters that are not allowed. */
+function nameFrom(clusterName: string | undefined): string {
+  const name = (clusterName ?? '').replaceAll(/[^A-Za-z0-9.-]+/g, '-').replaceAll(/^[-.]+|[-.]+$/g, '')
+  return name || 'dcos'
+}

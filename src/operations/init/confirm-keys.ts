@@ -1,0 +1,33 @@
+// Asks whether to trust new host keys, as ssh does.
+import { DcosctlError } from '../../base/errors.ts'
+import { askPerson } from '../../cli/ask-person.ts'
+import type { OfferedKey } from '../../clients/ssh/errors.ts'
+import { keyType, knownHostsName } from '../../clients/ssh/known-hosts.ts'
+import { fingerprint } from '../../formats/ssh-key.ts'
+import { compareNames } from '../../plan/facts/ranks.ts'
+
+/** A fingerprint confirms that one key, `yes` all of them. @throws DcosctlError REFUSED */
+export async function confirmKeys(keys: readonly OfferedKey[], say: (text: string) => void): Promise<void> {
+  const state = 'No cluster file was written.'
+  say('These hosts are not in your known_hosts files yet:')
+  for (const { host, port, key } of keys.toSorted((a, b) => compareNames(a.host, b.host)))
+    say(`  ${knownHostsName(host, port)}  ${keyType(key.toString('base64'))}  ${fingerprint(key)}`)
+  if (!process.stdin.isTTY) {
+    throw new DcosctlError('REFUSED', {
+      what: 'New host keys need your confirmation, and there is no terminal to ask on.',
+      state,
+      next: ['run the command on a terminal', 'or pass a file that contains them:  --known-hosts FILE'],
+    })
+  }
+  const unconfirmed = new Set(keys.map(({ key }) => fingerprint(key)))
+  let question = 'Do you trust these keys (yes/no/[fingerprint])? '
+  while (unconfirmed.size > 0) {
+    const answer = await askPerson(question)
+    if (answer?.toLowerCase() === 'yes') return
+    if (!answer || answer.toLowerCase() === 'no')
+      throw new DcosctlError('REFUSED', { what: 'You did not confirm the host keys.', state })
+    question = "Please type 'yes', 'no' or the fingerprint: "
+    if (unconfirmed.delete(answer)) question = `That one matches, ${unconfirmed.size} to go. ${question}`
+    else if (answer.startsWith('SHA256:')) say('None of the unconfirmed keys has that fingerprint.')
+  }
+}

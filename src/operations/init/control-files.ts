@@ -1,0 +1,100 @@
+// Reads the cluster file and the known hosts from the newest backup of a signer in which both are intact.
+import { DcosctlError } from '../../base/errors.ts'
+import { decrypterFor } from '../../cluster/config/identity-file.ts'
+import { formatDamagedObject } from '../../store/assessment.ts'
+import { readManifest } from '../../store/backups.ts'
+import { collected } from '../../store/bytes.ts'
+import { type AssessedBackup, openCatalog } from '../../store/catalog.ts'
+import { isFinished, listFolders } from '../../store/folders.ts'
+import { type BackupObject, hasKind, type Manifest } from '../../store/manifest.ts'
+import { openObject } from '../../store/open-object.ts'
+import { parseSigner, whoSigned } from '../../store/signed.ts'
+import type { Store } from '../../store/store.ts'
+import { damagedAmong } from '../../store/verify-backup.ts'
+
+export const refuse = (
+  code: 'USAGE' | 'REFUSED' | 'CHECK_FAILED',
+  what: string | readonly string[],
+  ...next: readonly string[]
+): DcosctlError => new DcosctlError(code, { what, state: 'Nothing was written.', next })
+
+interface Access {
+  /** A fingerprint. */
+  readonly signer: string
+  /** Path of an age identity file. */
+  readonly identity: string | undefined
+}
+
+interface ControlFiles {
+  readonly manifest: Manifest
+  /** The signer's public key. */
+  readonly key: string
+  readonly clusterFile: string
+  readonly hosts: string
+  /** A sentence for each newer backup that was of no use. */
+  readonly skipped: readonly string[]
+}
+
+const askCluster = 'ask the cluster instead:  dcosctl init --master HOST'
+
+/** Enough for the known hosts of ten thousand agents. */
+const maxFileBytes = 32 * 1024 * 1024
+
+/** @throws DcosctlError, StoreError */
+export async function readNewestIntact(store: Store, name: string, access: Access): Promise<ControlFiles> {
+  const { cluster, key } = await findSigned(store, name, access.signer)
+  const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })
+  const skipped: string[] = []
+  let signed = 0
+  for await (const entry of catalog.newestFirst()) {
+    if (entry.is === 'damaged') skipped.push(`${entry.backup} was skipped: ${entry.why}.`)
+    if (entry.is !== 'whole' || entry.signed.by !== 'trusted') continue
+    signed++
+    const { backup, manifest } = entry
+    const clusterFile = manifest.objects.find(object => hasKind(object, 'cluster-file'))
+    const hosts = manifest.objects.find(object => hasKind(object, 'known-hosts'))
+    if (!clusterFile || !hosts) continue
+    const damaged = await damagedAmong(store, name, manifest, [clusterFile, hosts])
+    if (damaged.length > 0) {
+      skipped.push(`${backup} was skipped: ${damaged.map(formatDamagedObject).join(', ')}.`)
+      continue
+    }
+    if (entry.problem) skipped.push(`Its cluster file is intact, but ${backup} is not good: ${entry.problem.why}.`)
+    const read = (object: BackupObject) => readText(store, entry, object, access.identity)
+    return { manifest, key, clusterFile: await read(clusterFile), hosts: await read(hosts), skipped }
+  }
+  const none = `${signed} backups of ${name} were signed by ${access.signer}, and none holds a cluster file${skipped.length > 0 ? ' that is intact' : ''}.`
+  throw refuse('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askCluster)
+}
+
+/** A fingerprint is not the key, and a name is not the cluster's id: a signed backup has both. */
+async function findSigned(
+  store: Store,
+  name: string,
+  signer: string,
+): Promise<{ readonly cluster: Manifest['cluster']; readonly key: string }> {
+  const folders = (await listFolders(store, name)).filter(isFinished)
+  for (const { backup } of folders.toReversed()) {
+    const seen = await readManifest(store, name, backup)
+    if (!('manifest' in seen) || seen.manifest.cluster.name !== name) continue
+    const signed = await whoSigned(store, name, seen.manifest, [])
+    if (signed.by === 'unknown-signer' && signed.fingerprint === signer)
+      return { cluster: seen.manifest.cluster, key: signed.key }
+  }
+  const none = `None of the ${folders.length} backups of ${name} in ${store.where} was signed by ${signer}.`
+  throw refuse('CHECK_FAILED', none, askCluster)
+}
+
+async function readText(
+  store: Store,
+  { backup, manifest }: AssessedBackup,
+  object: BackupObject,
+  identity: string | undefined,
+): Promise<string> {
+  const isEncrypted = object.name.endsWith('.age')
+  if (isEncrypted && identity === undefined)
+    throw refuse('USAGE', `${backup} is encrypted.`, 'name the file that age-keygen wrote:  --age-identity FILE')
+  const decrypt = isEncrypted && identity !== undefined ? await decrypterFor(identity) : undefined
+  const plain = openObject({ store, cluster: manifest.cluster.name, backup }, object, decrypt)
+  return (await collected(plain, maxFileBytes)).toString()
+}

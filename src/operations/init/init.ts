@@ -1,0 +1,166 @@
+// Creates the cluster file: from a master or from a backup, as the flags say.
+
+import { randomUUID } from 'node:crypto'
+import { resolve } from 'node:path'
+import { wrongUsage } from '../../base/errors.ts'
+import { counted } from '../../base/text/list-some.ts'
+import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
+import { signingFor } from '../../cluster/context/open-store.ts'
+import { fingerprint } from '../../formats/ssh-key.ts'
+import { chosenNamePattern } from '../../plan/facts/node-name.ts'
+import { type BackupsJson, backupHint, reportBackupSetup } from './backup-report.ts'
+import { applyBackupSetup, type BackupFlags, hasBackupFlags, planBackupSetup } from './backup-setup.ts'
+import { refuseExisting, writeClusterFile } from './cluster-file.ts'
+import { type DiscoveredCluster, discover } from './discover.ts'
+import type { DiscoveredEnsemble } from './ensemble.ts'
+import { type RecoveryOptions, recoverFromStore, takeOverFromStore } from './from-store.ts'
+
+type MasterFlag = 'master' | 'zookeeper' | 'user' | 'jump' | 'known-hosts'
+type StoreFlag = 'from' | 'signer' | 'endpoint' | 'region' | 'age-identity'
+type InitFlags = {
+  readonly [flag in MasterFlag | StoreFlag | 'identity' | 'name' | 'config']: string | undefined
+} & BackupFlags
+
+interface Created {
+  readonly text: string
+  /** The part of the text that you need to read with `--json`, too. */
+  readonly notice?: string
+  readonly json:
+    | Awaited<ReturnType<typeof recoverFromStore>>
+    | ({ readonly path: string; readonly backups?: BackupsJson } & Pick<
+        DiscoveredCluster,
+        'clusterId' | 'masters' | 'agents'
+      >)
+    | ({
+        readonly path: string
+        readonly kind: 'zookeeper'
+        readonly clusterId: string
+        readonly backups?: BackupsJson
+      } & Pick<DiscoveredEnsemble, 'members'>)
+}
+
+const next = 'Next, check the cluster:  dcosctl check'
+
+/** @param root where dcosctl is installed */
+export async function init(flags: InitFlags, root: string, say: (text: string) => void): Promise<Created> {
+  const { zookeeper, master = zookeeper, name } = flags
+  const path = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
+  refuseExisting(path)
+  if (name !== undefined && !chosenNamePattern.test(name))
+    throw wrongUsage(`--name ${name} is not a name: use letters, digits, dots and dashes.`)
+  if (flags.from !== undefined && hasBackupFlags(flags))
+    throw wrongUsage(
+      '--from takes the store and the encryption from the backup.',
+      'leave out --store, --new-age-key, --encrypt-to and --no-encryption',
+    )
+  const lost = await storeNamed(flags)
+  if (master === undefined) return onNewControlHost(lost, flags, path)
+  const backups = await planBackupSetup(flags, path)
+  const expected = zookeeper === undefined ? 'dcos' : 'zookeeper'
+  const found = await discover({ ...loginTo(master, flags), expected, newKnownHosts: `${path}.known_hosts` }, say)
+  if (lost) {
+    if ('members' in found) return takeOver(lost, path, found)
+    throw wrongUsage(`${master} is a DC/OS master, and only an ensemble can take over the id of another.`)
+  }
+  const cluster = 'members' in found ? { ...found, clusterId: randomUUID() } : found
+  const schema = resolve(root, 'runbooks/cluster-file.schema.json')
+  const write = () => writeClusterFile(path, cluster, { name, schema, backups })
+  const { text, json } =
+    'members' in cluster ? createdEnsemble(path, cluster.clusterId, cluster) : createdCluster(path, cluster)
+  if (!backups) {
+    await write()
+    return { text: [text, next, backupHint].join('\n'), json }
+  }
+  await applyBackupSetup(backups, write)
+  const report = await reportBackupSetup(backups)
+  const config = path === resolve('dcosctl.yaml') ? '' : ` --config ${quoteIfNeeded(path)}`
+  return {
+    text: [text, report.text, `Next, take the first backup:  dcosctl backup${config}`].join('\n'),
+    notice: report.text,
+    json: { ...json, backups: report.json },
+  }
+}
+
+function createdCluster(path: string, { masters, agents, clusterId }: DiscoveredCluster) {
+  const names = masters.map(node => node.name).join(', ')
+  return {
+    text: `Created ${path}: ${counted(masters.length, 'master')} (${names}), ${counted(agents.length, 'agent')}.`,
+    json: { path, clusterId, masters, agents },
+  }
+}
+
+const nameOne = () =>
+  wrongUsage(
+    'Name either a master, a ZooKeeper server, or a store with backups and the fingerprint of their signer.',
+    'for a running cluster:  dcosctl init --master HOST',
+    'for ZooKeeper without DC/OS:  dcosctl init --zookeeper HOST',
+    'or from a backup:  dcosctl init --from STORE --signer FINGERPRINT',
+  )
+
+/** Without --signer, the key of this account must have signed. */
+async function storeNamed({
+  from,
+  signer,
+  endpoint,
+  region,
+  name,
+  store: newStore,
+  'age-identity': identity,
+}: InitFlags): Promise<RecoveryOptions | undefined> {
+  if (from === undefined) {
+    const bucketFlag = newStore === undefined ? (endpoint ?? region) : undefined
+    if ((signer ?? bucketFlag ?? identity) !== undefined) throw nameOne()
+    return undefined
+  }
+  const store = { from, endpoint, region, identity, name }
+  if (signer !== undefined) return { ...store, signer }
+  const own = await signingFor({ signers: [] }, process.env).ownKey()
+  if (own.is === 'usable') return { ...store, signer: fingerprint(own.key.publicKey) }
+  throw wrongUsage(
+    '--from needs to know who signed the backups.',
+    'add the fingerprint that init or the first backup printed:  --signer SHA256:…',
+  )
+}
+
+async function onNewControlHost(lost: RecoveryOptions | undefined, flags: InitFlags, path: string): Promise<Created> {
+  if (!lost || (flags.user ?? flags.jump ?? flags['known-hosts']) !== undefined) throw nameOne()
+  const json = await recoverFromStore({ ...lost, identity: lost.identity ?? flags.identity }, path)
+  const lines = [
+    `Created ${path} and ${json.knownHosts} from backup ${json.backup} of ${json.cluster}.`,
+    ...json.notes,
+    'Backups contain no SSH keys or other secrets. Copy the files that the cluster file names to this host.',
+    next,
+  ]
+  return { text: lines.join('\n'), json }
+}
+
+async function takeOver(lost: RecoveryOptions, path: string, found: DiscoveredEnsemble): Promise<Created> {
+  const { backup, file, notes } = await takeOverFromStore(lost, path, found)
+  const lines = [
+    `They take over the id and the backups of ${file.cluster.name} (${file.masters.map(({ name }) => name).join(', ')}).`,
+    ...notes,
+    `Next, see what a restore would do:  dcosctl restore ${backup} --only zookeeper --plan --config ${quoteIfNeeded(path)}`,
+  ]
+  const { text, json } = createdEnsemble(path, file.cluster.id, found)
+  return { text: [text, ...lines].join('\n'), json }
+}
+
+const createdEnsemble = (path: string, clusterId: string, { members }: DiscoveredEnsemble) => ({
+  text: `Created ${path}: ZooKeeper with ${counted(members.length, 'member')} (${members.map(({ name }) => name).join(', ')}).`,
+  json: { path, kind: 'zookeeper' as const, clusterId, members },
+})
+
+/** People type `core@m1`, as they do for ssh, or paste `zk1:2181,zk2:2181/solr` from a client. */
+function loginTo(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
+  const at = master.lastIndexOf('@')
+  const [, host = master.slice(at + 1), port] =
+    (zookeeper && /^([^:,/]+)(?::(\d+))?([,/]|$)/.exec(master.slice(at + 1))) || []
+  return {
+    master: host,
+    clientPort: port === undefined ? undefined : Number(port),
+    user: user ?? (at > 0 ? master.slice(0, at) : undefined),
+    jump,
+    identities: identity ? [resolve(identity)] : [],
+    knownHosts: knownHosts ? [resolve(knownHosts)] : [],
+  }
+}

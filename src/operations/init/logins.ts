@@ -1,0 +1,121 @@
+// Logs in to nodes without a cluster file, and learns what that file must say about SSH.
+import { appendFile } from 'node:fs/promises'
+import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
+import { HostKeyUnknown, Unreachable } from '../../clients/ssh/errors.ts'
+import type { Host, Hosts } from '../../clients/ssh/host.ts'
+import { defaultKeepalive, openHosts } from '../../clients/ssh/hosts.ts'
+import { knownHostsLine } from '../../clients/ssh/known-hosts.ts'
+import { configuredFor, type NodeToReach, type SshSettings } from '../../clients/ssh/route.ts'
+import { confirmKeys } from './confirm-keys.ts'
+
+/** What goes under `ssh:`. */
+export type Access = Pick<SshSettings, 'user' | 'identities' | 'knownHosts' | 'jump'>
+
+/** Why the login failed, by node. */
+type Failures = ReadonlyMap<string, unknown>
+
+export class Logins implements Hosts {
+  access: Access
+  /** Its name is the host that was typed. */
+  first: NodeToReach
+  readonly #newKnownHosts: string
+  readonly #say: (text: string) => void
+  readonly #byName = new Map<string, Hosts>()
+  readonly #opened: Hosts[] = []
+  #knowsWayToOthers = false
+
+  /** @param newKnownHosts the file for confirmed keys */
+  constructor(master: string, access: Access, newKnownHosts: string, say: (text: string) => void) {
+    this.access = access
+    this.first = { name: master, host: master, address: master }
+    this.#newKnownHosts = newKnownHosts
+    this.#say = say
+  }
+
+  host(name: string): Promise<Host> {
+    const hosts = this.#byName.get(name)
+    if (!hosts) throw new Error(`nobody has logged in to ${name}`)
+    return hosts.host(name)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#opened.map(hosts => hosts.close()))
+  }
+
+  /** @param address where its services listen, once that is known */
+  async reachFirst(address: string = this.first.address): Promise<Host> {
+    this.first = { ...this.first, address }
+    throwFirst(await this.#login([this.first]))
+    return this.host(this.first.name)
+  }
+
+  /** Their addresses are their names. */
+  async reachOthers(addresses: readonly string[]): Promise<Failures> {
+    const nodes = addresses.map(address => ({ name: address, host: address, address }))
+    const [other] = addresses
+    if (other === undefined || this.#knowsWayToOthers) return this.#login(nodes)
+    this.#knowsWayToOthers = true
+    await this.#borrowSettings(other)
+    const failures = await this.#login(nodes)
+    const arePrivate =
+      this.first.host !== this.first.address &&
+      this.access.jump === undefined &&
+      addresses.every(address => failures.get(address) instanceof Unreachable)
+    return (arePrivate && (await this.#throughFirst(nodes))) || failures
+  }
+
+  get #settings(): SshSettings {
+    return { ...this.access, config: '~/.ssh/config', agent: process.env.SSH_AUTH_SOCK }
+  }
+
+  /** An alias in ~/.ssh/config usually names one master only. The other nodes need its user, keys and jump host too. */
+  async #borrowSettings(address: string): Promise<void> {
+    const alias = await configuredFor(this.first.host, this.#settings)
+    const other = await configuredFor(address, this.#settings)
+    const { user, identities, jump } = this.access
+    this.access = {
+      ...this.access,
+      user: user ?? (other.user === undefined ? alias.user : undefined),
+      identities: [...identities, ...alias.identityFiles.filter(file => !other.identityFiles.includes(file))],
+      jump: jump ?? ((other.proxyJump === undefined && alias.proxyJump?.join(',')) || undefined),
+    }
+  }
+
+  /** As `dcos node ssh --master-proxy` does. Undefined if that reaches no node either. */
+  async #throughFirst(nodes: readonly NodeToReach[]): Promise<Failures | undefined> {
+    const { host } = this.first
+    const jump = this.access.user === undefined ? host : `${this.access.user}@${host}`
+    this.#say(`The other nodes don't answer directly. Trying through ${host} …`)
+    const failures = await this.#login(nodes.map(node => ({ ...node, jump })))
+    if (failures.size === nodes.length) return undefined
+    this.access = { ...this.access, jump }
+    this.first = { ...this.first, jump: 'none' }
+    this.#say(
+      `That works. While ${host} is down, dcosctl reaches no node.\nIf you have a bastion, put it under ssh.jump in the cluster file.`,
+    )
+    return failures
+  }
+
+  /** The key of a host shows only after that of its jump host is trusted. @throws DcosctlError REFUSED */
+  async #login(nodes: readonly NodeToReach[]): Promise<Failures> {
+    const hosts = openHosts({ nodes, ssh: this.#settings, pulse: defaultKeepalive, afterLogin: async () => {} })
+    this.#opened.push(hosts)
+    const failures = new Map<string, unknown>()
+    await mapParallel(nodes, nodesAtOnce, async ({ name }) => {
+      this.#byName.set(name, hosts)
+      await hosts.host(name).catch((error: unknown) => failures.set(name, error))
+    })
+    const offered = [...failures.values()].flatMap(error => (error instanceof HostKeyUnknown ? [error.offered] : []))
+    if (offered.length === 0) return failures
+    const byLine = new Map(offered.map(one => [knownHostsLine(one.host, one.port, one.key), one]))
+    await confirmKeys([...byLine.values()], this.#say)
+    await appendFile(this.#newKnownHosts, [...byLine.keys()].join(''), { mode: 0o600 })
+    this.access = { ...this.access, knownHosts: [...new Set([...this.access.knownHosts, this.#newKnownHosts])] }
+    const again = await this.#login(nodes.filter(({ name }) => failures.get(name) instanceof HostKeyUnknown))
+    return new Map([...[...failures].filter(([, error]) => !(error instanceof HostKeyUnknown)), ...again])
+  }
+}
+
+export function throwFirst(failures: Failures): void {
+  for (const error of failures.values()) throw error
+}

@@ -1,0 +1,86 @@
+// Reads where backups go from `--store`, and checks that it can be used.
+
+import { resolve } from 'node:path'
+import { because, refused, wrongUsage } from '../../base/errors.ts'
+import { openStore } from '../../cluster/context/open-store.ts'
+import { missingMount, mountsOfThisHost } from '../../store/mounts.ts'
+import { StoreError } from '../../store/store.ts'
+import { exists, requireCreatable, requireExpanded, requireWritableFolder } from './paths.ts'
+
+interface Bucket {
+  readonly bucket: string
+  readonly prefix?: string
+  readonly region?: string
+  readonly endpoint?: string
+  readonly pathStyle?: boolean
+}
+
+/** As the cluster file has it. */
+export type StoreSetting = { readonly directory: string } | { readonly s3: Bucket }
+
+interface BucketFlags {
+  readonly endpoint: string | undefined
+  readonly region: string | undefined
+}
+
+const storeExamples = ['a folder:  --store /srv/backups', 'or a bucket:  --store s3://BUCKET/PREFIX']
+
+/** Errors quote no URL, because it may contain a password. @throws DcosctlError USAGE */
+export function parseStoreFlag(text: string, flags: BucketFlags): StoreSetting {
+  if (text.startsWith('s3://')) return { s3: parseBucket(text.slice('s3://'.length), flags) }
+  if (text.trim() === '' || /^[^/]*:/.test(text))
+    throw wrongUsage('--store is neither a folder of this host nor an s3:// URL.', ...storeExamples)
+  if ((flags.endpoint ?? flags.region) !== undefined)
+    throw wrongUsage('--endpoint and --region are for a bucket, and --store names a folder.', ...storeExamples)
+  requireExpanded('--store', text)
+  return { directory: resolve(text) }
+}
+
+function parseBucket(text: string, { endpoint, region }: BucketFlags): Bucket {
+  const [bucket = '', ...path] = text.split('/')
+  const prefix = path.join('/').replace(/\/$/, '')
+  if (!/^[A-Za-z0-9][\w.-]{2,254}$/.test(bucket))
+    throw wrongUsage(
+      '--store names no bucket: a name has 3 or more letters, digits, dots and dashes.',
+      'name the bucket first, and its server separately:  --store s3://BUCKET/PREFIX --endpoint URL',
+    )
+  if (region !== undefined && !/^[\w-]+$/.test(region))
+    throw wrongUsage(`--region ${region} is not a region.`, 'for example:  --region eu-central-1')
+  if (endpoint !== undefined && !(/^https?:\/\/[^@\s]+$/.test(endpoint) && URL.canParse(endpoint)))
+    throw wrongUsage(
+      '--endpoint must be an http:// or https:// URL without credentials.',
+      'for example:  --endpoint https://s3.example.com',
+    )
+  return {
+    bucket,
+    ...(prefix && { prefix }),
+    ...(region && { region }),
+    ...(endpoint && { endpoint, pathStyle: true }),
+  }
+}
+
+export const formatStore = (store: StoreSetting): string =>
+  'directory' in store ? store.directory : ['s3:/', store.s3.bucket, store.s3.prefix].filter(Boolean).join('/')
+
+/** Writes nothing. A folder may still be missing, but not its parent. @throws DcosctlError */
+export async function checkStore(store: StoreSetting): Promise<void> {
+  if ('s3' in store) return checkBucket(store.s3)
+  const { directory } = store
+  const unmounted = missingMount(directory, await mountsOfThisHost())
+  if (unmounted !== undefined)
+    throw wrongUsage(`${directory} is on ${unmounted}, which is in /etc/fstab but not mounted.`, `mount ${unmounted}`)
+  await ((await exists(directory)) ? requireWritableFolder(directory) : requireCreatable(directory))
+}
+
+async function checkBucket(bucket: Bucket): Promise<void> {
+  try {
+    const store = await openStore({ store: { s3: { prefix: '', region: 'us-east-1', ...bucket } } })
+    for await (const _ of store.list('')) break
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error
+    const correct = 'check that the bucket exists, and correct --store, --region or --endpoint'
+    // Other remedies point to the cluster file, and there is none yet.
+    const hasRemedy = error.trouble === 'denied' || error.trouble === 'unreachable'
+    throw refused(`${because(error)}.`, ...(hasRemedy && error.remedy ? [error.remedy] : []), correct)
+  }
+}

@@ -1,0 +1,93 @@
+// What ends when agents are drained, one after the other, and what stays elsewhere. Pure.
+import { z } from 'zod'
+import { counted, listSome } from '../../base/text/list-some.ts'
+import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
+import { instanceOfTask } from '../../clients/marathon/task-id.ts'
+import type { MesosTask } from '../../clients/mesos/tasks.ts'
+import { compareNames } from '../../plan/facts/ranks.ts'
+import type { NodeName } from '../../plan/types.ts'
+
+/** An app, a pod, or all tasks of another framework. */
+export interface EndingApp {
+  readonly name: string
+  readonly kind: 'app' | 'pod' | 'framework'
+  readonly on: readonly { readonly node: NodeName; readonly count: number }[]
+  /** On all agents of the cluster. */
+  readonly all: number
+  /** Its data is on the agent, so Marathon starts it nowhere else. */
+  readonly isBound: boolean
+  /** How many instances should always run; 0 if nobody has said so. */
+  readonly atLeast: number
+}
+
+export interface Running {
+  readonly tasks: readonly MesosTask[]
+  readonly apps: readonly AppOrPod[]
+  /** Marathon's framework id. */
+  readonly marathon: string | null
+}
+
+export function endingOn(
+  agents: readonly { readonly name: NodeName; readonly id: string }[],
+  { tasks, apps, marathon }: Running,
+): readonly EndingApp[] {
+  const byName = Map.groupBy(
+    tasks.filter(({ hasEnded }) => !hasEnded),
+    ({ id, framework }) => (framework.id === marathon && instanceOfTask(id)?.app) || framework.name,
+  )
+  return [...byName]
+    .flatMap(([name, those]): readonly EndingApp[] => {
+      const app = apps.find(({ id }) => id === name)
+      const count = (some: readonly MesosTask[]) =>
+        new Set(some.map(({ id }) => instanceOfTask(id)?.instance ?? id)).size
+      const on = agents
+        .map(({ name: node, id }) => ({ node, count: count(those.filter(({ agent }) => agent === id)) }))
+        .filter(each => each.count > 0)
+      if (on.length === 0) return []
+      return [{ name, kind: app?.kind ?? 'framework', on, all: count(those), ...rulesOf(app) }]
+    })
+    .toSorted((a, b) => danger(b) - danger(a) || compareNames(a.name, b.name))
+}
+
+const capacity = z.object({ minimumHealthCapacity: z.number().default(1) }).optional()
+const volumes = z.array(z.object({ persistent: z.unknown().optional() })).optional()
+const rules = z.object({
+  instances: z.number().default(1),
+  upgradeStrategy: capacity,
+  container: z.object({ volumes }).nullish(),
+  // Of a pod.
+  scaling: z.object({ instances: z.number().default(1) }).optional(),
+  scheduling: z.object({ upgrade: capacity }).optional(),
+  volumes,
+})
+
+function rulesOf(app: AppOrPod | undefined): Pick<EndingApp, 'isBound' | 'atLeast'> {
+  const found = rules.safeParse(app?.definition).data
+  const share = (found?.upgradeStrategy ?? found?.scheduling?.upgrade)?.minimumHealthCapacity ?? 1
+  const instances = found?.scaling?.instances ?? found?.instances ?? 1
+  return {
+    isBound: [...(found?.container?.volumes ?? []), ...(found?.volumes ?? [])].some(({ persistent }) => persistent),
+    // 1 is Marathon's default, and no drain could keep to it.
+    atLeast: share < 1 ? Math.ceil(share * instances) : 0,
+  }
+}
+
+/** While the agent with most of its instances is drained. */
+const left = ({ on, all }: EndingApp): number => all - Math.max(...on.map(({ count }) => count))
+
+const danger = (ending: EndingApp): number =>
+  ending.isBound ? 3 : left(ending) === 0 ? 2 : left(ending) < ending.atLeast ? 1 : 0
+
+/** `/shop/web: 1 of 3 instances; 2 keep running`. */
+export function sayEnding(ending: EndingApp): string {
+  const { name, kind, on, all, isBound, atLeast } = ending
+  const here = on.reduce((sum, { count }) => sum + count, 0)
+  const noun = kind === 'framework' ? 'task' : 'instance'
+  const nodes = listSome(on.map(({ node, count }) => `${count} on ${node}`))
+  const many = all === 1 ? `its only ${noun}` : `${here} of ${counted(all, noun)}`
+  const said = `${name}: ${many}${on.length > 1 ? ` (${nodes})` : ''}`
+  if (isBound) return `${said}. DOWN until you activate the agent: its data is there`
+  if (left(ending) === 0) return `${said}. DOWN until ${all === 1 ? 'it runs' : 'they run'} elsewhere`
+  const stays = `${said}; ${left(ending)} ${left(ending) === 1 ? 'keeps' : 'keep'} running`
+  return left(ending) < atLeast ? `${stays}, FEWER than the ${atLeast} it wants` : stays
+}

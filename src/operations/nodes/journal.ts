@@ -1,0 +1,77 @@
+// Reads new entries of a unit from one node's journal.
+import { z } from 'zod'
+import type { Host } from '../../clients/ssh/host.ts'
+import { outputOf } from '../../clients/ssh/output-of.ts'
+import { unitPrefix } from '../../cluster/dcos/units.ts'
+
+export interface JournalEntry {
+  /** Microseconds since the epoch, by the node's clock. */
+  readonly time: number
+  readonly text: string
+}
+
+export interface Read {
+  readonly entries: readonly JournalEntry[]
+  /** The node's clock before it looked: every entry up to then is among them. */
+  readonly upTo: number
+  /** What `journalctl` takes to go on behind the last entry. */
+  readonly next: string
+  /** There were more, and only the newest are here. Behind a cursor none is left out: the rest comes next time. */
+  readonly cut: boolean
+}
+
+/** Entries of one node at a time. */
+export const mostEntries = 20_000
+
+/**
+ * $1 unit, $2 where to begin, $3 most entries. Both names are asked for: an operator may leave the prefix out.
+ * systemd before 236 has no `--output-fields` and prints all of them.
+ * With `--since`, `-n` keeps the oldest entries, and in systemd 219 it does not work with `--reverse`: so `head` cuts.
+ */
+const script = `
+date +%s%6N
+fields=--output-fields=MESSAGE
+journalctl "$fields" -n 0 >/dev/null 2>&1 || fields=--quiet
+entries() { journalctl -o json --all --no-pager --quiet "$fields" --unit="$unit" --unit="${unitPrefix}$unit" "$@"; }
+unit=$1
+case $2 in --since=*) ;; *) entries "$2" -n "$3"; exit ;; esac
+exec 3>&1
+code=$({ { entries "$2" --reverse; echo $? >&4; } | head -n "$3" | tac >&3; } 4>&1)
+# 141 is SIGPIPE: head has enough.
+[ "$code" = 141 ] || exit "$code"`
+
+const readTimeoutMs = 60_000
+const mostBytes = 128 * 1024 * 1024
+
+/** A text that is no UTF-8 comes as its bytes (systemd, Journal Export Formats). */
+const message = z.union([z.string(), z.array(z.int()).transform(bytes => Buffer.from(bytes).toString('utf8'))])
+/** Up to the last one that a date can hold. */
+const microseconds = z.coerce.number().min(0).max(8.64e18)
+const entry = z.object({
+  __REALTIME_TIMESTAMP: microseconds,
+  __CURSOR: z.string(),
+  MESSAGE: message.nullish().transform(text => text ?? ''),
+})
+
+const behind = '--after-cursor='
+
+/** As long as there was no entry. */
+const sinceClock = (microseconds: string): string => `--since=@${Math.floor(Number(microseconds) / 1e6)}`
+
+/** Where `journalctl` begins: so many seconds ago. */
+export const sinceSeconds = (seconds: number): string => `--since=-${Math.ceil(seconds)}s`
+
+/** @throws NodeError */
+export async function readNodeJournal(host: Host, unit: string, from: string): Promise<Read> {
+  const options = { args: [unit, from, String(mostEntries)], timeoutMs: readTimeoutMs, maxBytes: mostBytes }
+  const read = await outputOf(host, 'reading the journal', script, { as: 'root', ...options })
+  const [clock = '', ...lines] = read.trimEnd().split('\n', mostEntries + 1)
+  const found = lines.filter(line => line.startsWith('{')).map(line => entry.parse(JSON.parse(line)))
+  const last = found.at(-1)
+  return {
+    entries: found.map(({ __REALTIME_TIMESTAMP: time, MESSAGE: text }) => ({ time, text })),
+    upTo: microseconds.parse(clock),
+    next: last ? `${behind}${last.__CURSOR}` : from.startsWith(behind) ? from : sinceClock(clock),
+    cut: found.length === mostEntries && !from.startsWith(behind),
+  }
+}

@@ -1,0 +1,68 @@
+// Restarts the DC/OS services of one node, as a step that outlives the connection.
+
+import { Failed } from '../../base/errors.ts'
+import type { Does } from '../../cluster/context/does.ts'
+import { lastLines, lookAtScript, sayEnd, scriptEnd } from '../../cluster/context/node-script.ts'
+import { units } from '../../cluster/dcos/units.ts'
+import type { OneService } from '../../plan/actions.ts'
+
+export const restartNode: Does<'restart-node'> = {
+  async look({ node }, world, context) {
+    const step = await lookAtScript(world, node, context)
+    if (step.state === 'running') return 'under-way'
+    if (step.state === 'unclear') return step
+    return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
+  },
+
+  /** A restart that was cut off is a failed try: the next one starts everything, whatever the first one has stopped. */
+  async perform({ node, service }, world, context) {
+    const says = 'restart script'
+    const ended = await scriptEnd(world, { node, script: service ? restartOne(service) : restartScript, says }, context)
+    if (ended.state === 'ended' && ended.exit === 0)
+      return service ? 'systemd has restarted it' : `the DC/OS services of ${node} were restarted`
+    throw new Failed(`${sayEnd(says, ended)}.${lastLines(ended)}`)
+  },
+}
+
+const unitsOf: Readonly<Record<OneService, string>> = {
+  zookeeper: units.zookeeper,
+  mesos: units.mesosMaster,
+  marathon: units.marathon,
+  agent: `${units.agent} ${units.publicAgent}`,
+}
+
+/** A restore may keep a stopped one stopped. The first start may fail, as below. */
+const restartOne = (service: OneService): string => `for unit in ${unitsOf[service]}; do
+  case $(systemctl show -p ActiveState $unit) in *=active | *=activating) systemctl restart $unit; exit 0 ;; esac
+done
+echo 'it is stopped, and does not hang'
+exit 1`
+
+/**
+ * dcos/dcos: `dcos.target.wants` links what a node runs. Permanent services have `Restart=always`; what timers start has not.
+ * One `systemctl restart` hands the whole of it to systemd, which starts again what it stops whatever becomes of this script.
+ *
+ * It fails, since the services wait for each other by failing (`ExecStartPre=ping leader.mesos`) until systemd has started
+ * them often enough. So what counts is that systemd goes on; the gates check that all of them run in the end.
+ */
+const restartScript = `set -eu
+units=''
+for link in /etc/systemd/system/dcos.target.wants/*.service; do
+  unit=\${link##*/}
+  [ "$(systemctl show -p Restart "$unit")" != Restart=always ] || units="$units $unit"
+done
+[ -n "$units" ] || { echo 'there are no DC/OS services to restart'; exit 1; }
+echo "restarting$units"
+said=$(systemctl restart $units 2>&1) && exit
+# Between two starts, a service is inactive for a moment.
+for try in 1 2 3 4 5 6 7 8 9 10; do
+  down=''
+  for unit in $units; do
+    state=$(systemctl show -p ActiveState "$unit")
+    case $state in *=active | *=activating | *=reloading) ;; *) down="$down $unit (\${state#*=})" ;; esac
+  done
+  [ -n "$down" ] || { echo 'systemd goes on starting those that wait for others'; exit 0; }
+  sleep 1
+done
+printf '%s\\n' "$said" "not started:$down"
+exit 1`

@@ -1,0 +1,66 @@
+// The options of `restore`, read from the command line.
+import { wrongUsage } from '../../base/errors.ts'
+import type { World } from '../../cluster/context/world.ts'
+import type { DcosPlan } from '../../plan/dcos-plan.ts'
+import type { Acceptance, RestoreMode } from '../../plan/types.ts'
+import type { Manifest } from '../../store/manifest.ts'
+
+/** `--only`. */
+export type Only =
+  | { readonly what: 'zookeeper' }
+  | { readonly what: 'path'; readonly path: string }
+  | { readonly what: 'replicated-log' }
+  | { readonly what: 'marathon'; readonly group: string }
+  | { readonly what: 'metronome' }
+
+export interface RestoreOptions {
+  readonly only: Only
+  /** Inside the backup's logs: a zxid, or a time by the leader's clock. */
+  readonly at: { readonly zxid: bigint } | { readonly time: Date } | undefined
+  /** Another place for a subtree. */
+  readonly into: string | undefined
+  readonly how: RestoreMode
+  /** A master that lost its data and gets it from the others. */
+  readonly node: string | undefined
+  /** Path of an age identity file. */
+  readonly identity: string | undefined
+  readonly accepted: readonly Acceptance[]
+}
+
+/** @throws DcosctlError USAGE */
+export function parseOnly(word: string): Only {
+  if (word === 'zookeeper' || word === 'replicated-log' || word === 'metronome') return { what: word }
+  if (word === 'marathon') return { what: 'marathon', group: '/' }
+  const [, what, path] = /^(path|marathon):(\/.*)$/.exec(word) ?? []
+  if (what === 'path' && path) return { what, path: path.length > 1 ? path.replace(/\/$/, '') : path }
+  if (what === 'marathon' && path) return { what, group: path.length > 1 ? path.replace(/\/$/, '') : path }
+  throw wrongUsage(
+    `Unknown value for --only: ${word}.`,
+    'use one of:  zookeeper, path:/a/znode, replicated-log, marathon, marathon:/a/group, metronome',
+  )
+}
+
+/** @throws DcosctlError USAGE */
+export function parseAt(word: string): NonNullable<RestoreOptions['at']> {
+  if (/^0x[0-9a-f]{1,16}$/i.test(word)) return { zxid: BigInt(word) }
+  const time = new Date(word)
+  if (/^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}/.test(word) && !Number.isNaN(time.getTime())) return { time }
+  throw wrongUsage(
+    `Unknown value for --at: ${word}.`,
+    'use a zxid:  --at 0x10000005d',
+    'or a time:  --at 2026-11-20T02:00:00Z',
+  )
+}
+
+/** Changes nothing. The plan's notes are the preview. @throws DcosctlError USAGE or REFUSED */
+export type Planner = (world: World, backup: Manifest, options: RestoreOptions) => Promise<DcosPlan>
+
+/** Refuses options that do not apply to this kind of restore. @throws DcosctlError USAGE */
+export function refuseOptions(options: RestoreOptions, unfit: readonly ('at' | 'into' | 'node')[]): void {
+  const given = unfit.filter(option => options[option] !== undefined).map(option => `--${option}`)
+  if (given.length === 0) return
+  throw wrongUsage(
+    `${given.join(' and ')} can't be used with --only ${options.only.what}.`,
+    'see:  dcosctl restore --help',
+  )
+}

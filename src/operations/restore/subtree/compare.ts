@@ -1,0 +1,193 @@
+// Compares a subtree of a backup with ZooKeeper, and lists the changes to make.
+
+import { aversionOf, createdOf, czxidOf, dataVersionOf, ownerOf } from '../../../clients/zookeeper/batch/stat.ts'
+import { isCountedByServer, isRestorable } from '../../../clients/zookeeper/protected-paths.ts'
+import { isMasked, isOpenToAll, isTemporary, sameEntries } from '../../../clients/zookeeper/temporary-acl.ts'
+import type { SeenZnode } from '../../../clients/zookeeper/walk/walk.ts'
+import type { Acl } from '../../../formats/zookeeper/acl.ts'
+import { sameData } from '../../../formats/zookeeper/diff-states.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import type { RestoreMode } from '../../../plan/types.ts'
+import type { Wanted, WantedZnode } from './wanted.ts'
+
+export interface MergeRule {
+  /** `merge` only creates; `overwrite` also updates; `mirror` also removes. */
+  readonly how: RestoreMode
+  /** `mirror` removes only what existed when the plan was made. */
+  readonly removesUpTo: bigint
+}
+
+export interface Difference {
+  /** Parents first. `temporarily`: its own ACL would lock us out, so it is set later. */
+  readonly creates: readonly { readonly znode: WantedZnode; readonly temporarily: boolean }[]
+  readonly sets: readonly { readonly znode: WantedZnode; readonly version: number }[]
+  /** Children first. */
+  readonly acls: readonly { readonly path: ByteString; readonly acl: readonly Acl[]; readonly version: number }[]
+  /** Parents whose next sequential child would reuse a number. */
+  readonly counters: readonly { readonly path: ByteString; readonly by: number }[]
+  /** Children first. */
+  readonly removes: readonly { readonly path: ByteString; readonly version: number }[]
+  /** Differs from the backup, but stays. */
+  readonly stays: {
+    /** `merge`: data or ACL differ. */
+    readonly differing: number
+    /** Not in the backup. */
+    readonly unknown: number
+    /** `mirror`: created after the plan was made. */
+    readonly later: readonly ByteString[]
+    /** `mirror`: ephemeral znodes of clients. */
+    readonly ephemeral: number
+  }
+  /** Ephemeral znodes at paths that the backup needs. Their clients must stop first. */
+  readonly inTheWay: readonly ByteString[]
+  /** Not readable with our credentials; assumed to be as in the backup. */
+  readonly unseen: readonly ByteString[]
+  readonly current: { readonly znodes: number; readonly ephemerals: ReadonlyMap<ByteString, bigint> }
+}
+
+export const isNothing = ({ creates, sets, acls, counters, removes }: Difference): boolean =>
+  creates.length + sets.length + acls.length + counters.length + removes.length === 0
+
+/** An entry of one of the lists of a difference. */
+export type Changed = { readonly path: ByteString } | { readonly znode: WantedZnode }
+export const pathOfChange = (change: Changed): ByteString => ('znode' in change ? change.znode.path : change.path)
+
+const parentOf = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
+
+/**
+ * A znode above the subtree. `waiting`: the version of the temporary ACL that a restore gave it.
+ */
+export interface SeenAbove {
+  readonly znode: WantedZnode
+  readonly is: 'missing' | 'there' | { readonly waiting: number }
+}
+
+interface Unknown {
+  readonly path: ByteString
+  readonly version: number
+  readonly czxid: bigint
+  readonly isEphemeral: boolean
+}
+
+export class Comparison {
+  readonly #wanted: Wanted
+  readonly #rule: MergeRule
+  readonly #created = new Map<ByteString, number>()
+  readonly #sets: { znode: WantedZnode; version: number }[] = []
+  readonly #acls: { path: ByteString; acl: readonly Acl[]; version: number }[] = []
+  readonly #unknown: Unknown[] = []
+  readonly #ephemerals = new Map<ByteString, bigint>()
+  readonly #inTheWay: ByteString[] = []
+  readonly #unseen: ByteString[] = []
+  #differing = 0
+  #current = 0
+
+  constructor(wanted: Wanted, rule: MergeRule) {
+    this.#wanted = wanted
+    this.#rule = rule
+  }
+
+  /** Whether to read this path. */
+  static wants(path: ByteString): boolean {
+    return isRestorable(path)
+  }
+
+  see({ path, data, acl, stat }: SeenZnode): void {
+    if (!isRestorable(path)) return
+    this.#current++
+    const owner = ownerOf(stat)
+    if (owner !== 0n) this.#ephemerals.set(path, owner)
+    const wanted = this.#wanted.znodes.get(path)
+    if (!wanted) {
+      if (!this.#wanted.ephemerals.has(path))
+        this.#unknown.push({ path, version: dataVersionOf(stat), czxid: czxidOf(stat), isEphemeral: owner !== 0n })
+      return
+    }
+    this.#created.set(path, createdOf(stat))
+    if (owner !== 0n) {
+      this.#inTheWay.push(path)
+      return
+    }
+    const isSet = isCountedByServer(path) || sameData(data, wanted.data)
+    const isAcl = sameEntries(acl, wanted.acl)
+    if (isTemporary(acl) && !isAcl) this.#acls.push({ path, acl: wanted.acl, version: aversionOf(stat) })
+    else if (!isAcl && isMasked(acl)) this.#unseen.push(path)
+    else if (!isAcl && this.#rule.how !== 'merge') this.#acls.push({ path, acl: wanted.acl, version: aversionOf(stat) })
+    if (!isSet && this.#rule.how !== 'merge') this.#sets.push({ znode: wanted, version: dataVersionOf(stat) })
+    if (this.#rule.how === 'merge' && (!isSet || !(isAcl || isTemporary(acl)))) this.#differing++
+  }
+
+  /** `unreadable` comes from the walk. */
+  result(unreadable: readonly ByteString[], above: readonly SeenAbove[]): Difference {
+    const hidden = new Set(unreadable)
+    const blocked = new Set([...hidden, ...this.#inTheWay])
+    const missing = [...this.#wanted.znodes.values()]
+      .filter(({ path }) => !this.#created.has(path) && !isUnder(blocked, path, this.#wanted.top))
+      .sort((a, b) => (a.path < b.path ? -1 : 1))
+    const all = [...above.filter(({ is }) => is === 'missing').map(({ znode }) => znode), ...missing]
+    const made = new Map<ByteString, number>()
+    for (const { path } of all) made.set(parentOf(path), (made.get(parentOf(path)) ?? 0) + 1)
+    const counters: { path: ByteString; by: number }[] = []
+    for (const { path, created } of this.#wanted.znodes.values()) {
+      if (isUnder(blocked, path, this.#wanted.top)) continue
+      const by = created - (this.#created.get(path) ?? 0) - (made.get(path) ?? 0)
+      if (Number.isSafeInteger(by) && by > 0) counters.push({ path, by })
+    }
+    const raised = new Set(counters.map(({ path }) => path))
+    const creates = all.map(znode => ({
+      znode,
+      temporarily: (made.has(znode.path) || raised.has(znode.path)) && !isOpenToAll(znode.acl),
+    }))
+    const later = creates.filter(({ temporarily }) => temporarily)
+    const waiting = above.flatMap(({ znode: { path, acl }, is }) =>
+      typeof is === 'object' ? [{ path, acl, version: is.waiting }] : [],
+    )
+    const acls = [...this.#acls, ...waiting, ...later.map(({ znode: { path, acl } }) => ({ path, acl, version: 0 }))]
+    acls.sort((a, b) => (a.path < b.path ? 1 : -1))
+    return {
+      creates,
+      sets: this.#sets,
+      acls,
+      counters,
+      ...this.#removals(),
+      inTheWay: this.#inTheWay,
+      unseen: [...this.#unseen, ...hidden],
+      current: { znodes: this.#current, ephemerals: this.#ephemerals },
+    }
+  }
+
+  #removals(): Pick<Difference, 'removes' | 'stays'> {
+    const differing = this.#differing
+    if (this.#rule.how !== 'mirror')
+      return { removes: [], stays: { differing, unknown: this.#unknown.length, later: [], ephemeral: 0 } }
+    const isLater = ({ czxid, isEphemeral }: Unknown) => !isEphemeral && czxid > this.#rule.removesUpTo
+    const staying = new Set<ByteString>()
+    for (const one of this.#unknown) {
+      if (!one.isEphemeral && !isLater(one)) continue
+      for (let path = one.path; path !== '/' && !staying.has(path); path = parentOf(path)) staying.add(path)
+    }
+    // Ephemeral znodes of the backup stay if they exist, and so do their parents.
+    for (const ephemeral of this.#wanted.ephemerals) {
+      if (this.#ephemerals.has(ephemeral))
+        for (let path = ephemeral; path !== '/' && !staying.has(path); path = parentOf(path)) staying.add(path)
+    }
+    const removes = this.#unknown.filter(({ path }) => !staying.has(path)).reverse()
+    return {
+      removes: removes.map(({ path, version }) => ({ path, version })),
+      stays: {
+        differing,
+        unknown: this.#unknown.length - removes.length,
+        later: this.#unknown.filter(isLater).map(({ path }) => path),
+        ephemeral: this.#unknown.filter(({ isEphemeral }) => isEphemeral).length,
+      },
+    }
+  }
+}
+
+function isUnder(tops: ReadonlySet<ByteString>, path: ByteString, upTo: ByteString): boolean {
+  if (tops.size === 0) return false
+  for (let at = path; ; at = parentOf(at)) {
+    if (tops.has(at)) return true
+    if (at === upTo || at === '/') return false
+  }
+}

@@ -1,0 +1,104 @@
+// Collects the znodes of a backup's subtree that can be restored.
+
+import { isRestorable, memberships } from '../../../clients/zookeeper/protected-paths.ts'
+import type { BackedUpZnode } from '../../../clients/zookeeper/walk/read-znodes.ts'
+import type { Acl } from '../../../formats/zookeeper/acl.ts'
+import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
+import type { ByteString } from '../../../formats/zookeeper/jute.ts'
+import { isAtOrBelow } from '../../../formats/zookeeper/znode-path.ts'
+
+export interface WantedZnode {
+  readonly path: ByteString
+  readonly data: Buffer | null
+  readonly acl: readonly Acl[]
+  readonly kind: 'persistent' | 'container'
+  /** Children ever created, which is the next sequential child's number. */
+  readonly created: number
+}
+
+export interface Wanted {
+  /** After `--into` was applied, like all paths here. */
+  readonly top: ByteString
+  readonly znodes: ReadonlyMap<ByteString, WantedZnode>
+  /** Znodes above `top`, from the root's child on. Missing ones are created. */
+  readonly above: readonly WantedZnode[]
+  /** Ephemeral in the backup: never created, and never removed if they exist. */
+  readonly ephemerals: ReadonlySet<ByteString>
+  /** TTL znodes, which become persistent. */
+  readonly ttls: number
+  /** Members of replicated logs, which are never created. */
+  readonly members: number
+}
+
+/** Takes znodes at and below `from`, and moves them to `to`. */
+export class WantedCollector {
+  readonly #from: ByteString
+  readonly #to: ByteString
+  readonly #znodes = new Map<ByteString, WantedZnode>()
+  readonly #above = new Map<ByteString, WantedZnode>()
+  readonly #ephemerals = new Set<ByteString>()
+  #ttls = 0
+  #members = 0
+
+  constructor(from: ByteString, to: ByteString) {
+    this.#from = from
+    this.#to = to
+  }
+
+  /** Whether this path matters, so that others need not be read. */
+  wants(path: ByteString): boolean {
+    return isAtOrBelow(path, this.#from) || isAtOrBelow(this.#from, path)
+  }
+
+  /** Keeps the data itself, so pass a copy if it is a view. */
+  add({ path, data, acl, lifetime, created }: BackedUpZnode): void {
+    const kind = lifetime === 'container' ? 'container' : 'persistent'
+    if (!isAtOrBelow(path, this.#from)) {
+      if (this.#from === this.#to && path !== '/' && lifetime !== 'ephemeral')
+        this.#above.set(path, { path, data, acl, kind, created: 0 })
+      return
+    }
+    if (memberships.some(top => path !== top && isAtOrBelow(path, top))) {
+      this.#members++
+      return
+    }
+    const target = moved(path, this.#from, this.#to)
+    if (!isRestorable(path) || !isRestorable(target)) return
+    if (lifetime === 'ephemeral') {
+      this.#ephemerals.add(target)
+      return
+    }
+    if (lifetime === 'ttl') this.#ttls++
+    this.#znodes.set(target, { path: target, data, acl, kind, created })
+  }
+
+  result(): Wanted {
+    return {
+      top: this.#to,
+      znodes: this.#znodes,
+      above: ancestorsOf(this.#to).map(path => this.#above.get(path) ?? emptyAt(path)),
+      ephemerals: this.#ephemerals,
+      ttls: this.#ttls,
+      members: this.#members,
+    }
+  }
+}
+
+const emptyAt = (path: ByteString): WantedZnode => ({
+  path,
+  data: Buffer.alloc(0),
+  acl: OPEN_ACL,
+  kind: 'persistent',
+  created: 0,
+})
+
+/** `/a/b/c` has `/a` and `/a/b`; the root always exists. */
+function ancestorsOf(path: ByteString): readonly ByteString[] {
+  const names = path.split('/').slice(1, -1)
+  return names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)
+}
+
+function moved(path: ByteString, from: ByteString, to: ByteString): ByteString {
+  const rest = from === '/' ? (path === '/' ? '' : path) : path.slice(from.length)
+  return to === '/' ? rest || '/' : `${to}${rest}`
+}

@@ -1,0 +1,59 @@
+// Says after a restore which data is in use, and where the old data is.
+
+import { basename } from 'node:path/posix'
+import type { RunState } from '../../../engine/state.ts'
+import type { ReplacedData } from '../../../plan/actions.ts'
+import type { During } from '../../../plan/types.ts'
+import { isNewData, isOldData, swapFolderOf, swapTargetOf } from './places.ts'
+
+/** Undefined if the run swaps no data. */
+export function sayDataInPlace(state: RunState): string | undefined {
+  const { plan, durings, run } = state
+  const during = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
+  const swap = during?.kind === 'during' ? during.parts.find(part => part.kind === 'step') : undefined
+  const what = swap?.kind === 'step' && 'what' in swap.action ? replaced(swap.action.what) : undefined
+  if (during?.kind !== 'during' || !swap || !what) return undefined
+  if (durings.get(during.id) === 'open') return 'Services that were stopped for the restore may still be stopped.'
+  if (!isRestored(state, during, swap.id)) return 'The old data is in use, unchanged.'
+  if (plan.runbook === 'restore-ensemble')
+    return [
+      `The restored data is in use. Each member keeps the old data in ${basename(swapFolderOf(what, run))}/old, in its dataDir and dataLogDir.`,
+      'To go back and lose everything written since, stop ZooKeeper on all members, replace each version-2 with the folder in old, and start it again.',
+    ].join('\n')
+  const place = what === 'replicated-log' ? ' (or below mesos_master_work_dir, if config.yaml has one)' : ''
+  const kept = `${swapFolderOf(what, run)}/old${place}`
+  if (plan.runbook === 'empty-replicated-log') {
+    return `The old logs are in ${kept}. Never put them back: the master has learned from the others since. Delete them once \`dcosctl check\` is healthy.`
+  }
+  if (plan.runbook === 'rebuild-zookeeper' || plan.runbook === 'rebuild-member') {
+    const [others, folder] =
+      plan.runbook === 'rebuild-member'
+        ? ['members', `${basename(swapFolderOf(what, run))}/old, in dataDir and dataLogDir`]
+        : ['masters', kept]
+    const node = swap.kind === 'step' && 'masters' in swap.action ? String(swap.action.masters) : ''
+    const copies = state.status.is === 'finished' ? 'has copied its data' : 'started with no data, and copies it'
+    return [
+      `ZooKeeper on ${node} ${copies} from the other ${others}. The old data is in ${folder} on ${node}.`,
+      'Delete that folder once `dcosctl check` is healthy. Never put the old data back: writes that ZooKeeper has confirmed since could be lost.',
+    ].join('\n')
+  }
+  const { unit, folders, root } = swapTargetOf(what)
+  const back = folders.map(({ at, name }) => `old/${name} to ${root}/${at}`).join(', ')
+  return [
+    `The restored data is in use. The old data is kept on each master, in ${kept}.`,
+    `To go back and lose everything written since, stop ${unit} on all masters, move the restored data away, and move ${back}. Then start ${unit} again.`,
+  ].join('\n')
+}
+
+/**
+ * The services' start decides: an interrupted run may have switched to the new data although its
+ * swap step never finished.
+ */
+function isRestored({ steps }: RunState, { close }: During<{ do: string }, { ask: string }>, swap: string): boolean {
+  const started = steps.get(close.id)
+  const said = started?.is === 'finished' ? started.evidence : ''
+  return isNewData(said) || (!isOldData(said) && steps.get(swap)?.is === 'finished')
+}
+
+const replaced = (what: unknown): ReplacedData | undefined =>
+  what === 'zookeeper' || what === 'replicated-log' ? what : undefined

@@ -1,0 +1,78 @@
+// Checks that every master serves the restored data.
+
+import { nodeBase } from '../../../clients/ssh/step-name.ts'
+import { NoAuth, NoNode } from '../../../clients/zookeeper/session/errors.ts'
+import { openSession } from '../../../clients/zookeeper/session/session.ts'
+import { nodeWord } from '../../../cluster/context/kind.ts'
+import type { World } from '../../../cluster/context/world.ts'
+import { serverState } from '../../../cluster/discovery/zookeeper-server.ts'
+import { sessionOptions } from '../../../cluster/discovery/zookeeper-session.ts'
+import type { Ask } from '../../../cluster/gates/checker.ts'
+import type { ReplacedData } from '../../../plan/actions.ts'
+import type { Check } from '../../../plan/checks.ts'
+import type { Verdict } from '../../../plan/types.ts'
+
+type RestoredDataServes = Extract<Check, { ask: 'restored-data-serves' }>
+
+/**
+ * `$1` base, `$2` image, `$3` what was replaced. Prints the epoch of the image that was swapped in.
+ */
+const script = `
+for folder in "$1"/*/restore-"$3"; do
+  [ -f "$folder/mark" ] && [ -f "$folder/laid" ] || continue
+  read -r laid <"$folder/laid"
+  case $laid in "image=$2 "*) echo "$laid" | sed 's/.* epoch=\\([^ ]*\\).*/\\1/';; esac
+done`
+
+export const restoredDataServes: Ask<'restored-data-serves'> = async (check, world) => {
+  const { what, masters, image } = check
+  const epochs = await Promise.all(masters.map(node => epochOn(world, node, what, image)))
+  const without = masters.filter((_, at) => epochs[at] === undefined)
+  const wanted = `the restored data on all ${masters.length} ${nodeWord(world)}s`
+  if (without.length > 0) return { well: false, saw: `the restored data is missing on ${without.join(', ')}`, wanted }
+  if (what === 'replicated-log') return { well: true, saw: `on all ${masters.length} ${nodeWord(world)}s`, wanted }
+  const states = await Promise.all(masters.map(node => serverState(world, node)))
+  const older = masters.filter((_, at) => (states[at]?.zxid ?? 0n) >> 32n < BigInt(epochs[at] ?? 0))
+  if (older.length > 0)
+    return { well: false, saw: `${older.join(', ')} ${older.length === 1 ? 'serves' : 'serve'} older data`, wanted }
+  return compareSample(check, world)
+}
+
+async function epochOn(world: World, node: string, what: ReplacedData, image: string): Promise<string | undefined> {
+  const host = await world.hosts.host(node)
+  const { stdout } = await host.run(script, {
+    purpose: 'reading the restored epoch',
+    as: 'root',
+    args: [nodeBase, image, what],
+    timeoutMs: 15_000,
+  })
+  return stdout.trim().split('\n').at(-1) || undefined
+}
+
+/**
+ * The cluster may have deleted some since. A znode that was created again is from another state.
+ */
+async function compareSample({ sample, masters }: RestoredDataServes, world: World): Promise<Verdict> {
+  const session = await openSession(await sessionOptions(world))
+  try {
+    const seen = await Promise.all(
+      sample.map(async ({ path, czxid }) => {
+        try {
+          const { stat } = await session.get(path)
+          return stat.czxid === BigInt(czxid) ? 'same' : 'another'
+        } catch (error) {
+          if (error instanceof NoNode) return 'gone'
+          if (error instanceof NoAuth) return 'same' // It exists, and we can't see more.
+          throw error
+        }
+      }),
+    )
+    const count = (word: string) => seen.filter(one => one === word).length
+    const well = count('another') === 0 && count('gone') * 2 <= sample.length
+    const saw = `${count('same')} of ${sample.length} sampled znodes match the backup, ${count('gone')} deleted since`
+    const wanted = `the znodes of the backup, on ${masters.length} ${nodeWord(world)}s`
+    return { well, saw: well ? saw : `${saw}, ${count('another')} different`, wanted }
+  } finally {
+    await session.close()
+  }
+}

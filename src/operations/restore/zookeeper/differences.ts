@@ -1,0 +1,49 @@
+// Counts what a restore of the whole tree would create, update and delete.
+
+import { diffStates } from '../../../formats/zookeeper/diff-states.ts'
+import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
+
+/** All are counted, the first few named. */
+export interface CountedPaths {
+  count: number
+  readonly first: string[]
+}
+
+export interface Differences {
+  readonly created: CountedPaths
+  readonly set: CountedPaths
+  readonly deleted: CountedPaths
+  /** By Marathon's records (mesosphere/marathon InstanceRepository). */
+  readonly instances: { readonly onlyNow: CountedPaths; readonly onlyThen: CountedPaths }
+}
+
+const named = (): CountedPaths => ({ count: 0, first: [] })
+const names = 3
+
+function add(to: CountedPaths, path: string): void {
+  to.count++
+  if (to.first.length < names) to.first.push(path)
+}
+
+const isRestored = (key: string): boolean => !/^\/(zookeeper|dcosctl)(\/|$)/.test(key)
+const instancePath = /^\/marathon\/state\/instances\/[^/]+\/[^/]+$/
+
+export async function differencesTo(backup: DataTree, current: DataTree): Promise<Differences> {
+  const found = {
+    created: named(),
+    set: named(),
+    deleted: named(),
+    instances: { onlyNow: named(), onlyThen: named() },
+  }
+  // The second one is read in fewer passes, and the backup may be far away.
+  for await (const { path, change, before, after } of diffStates(current, backup, isRestored)) {
+    const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
+    if (isNow && isThen) {
+      if (change !== 'stat') add(found.set, path)
+    } else if (isNow || isThen) {
+      add(isThen ? found.created : found.deleted, path)
+      if (instancePath.test(path)) add(isThen ? found.instances.onlyThen : found.instances.onlyNow, path)
+    }
+  }
+  return found
+}

@@ -1,0 +1,17 @@
+// DC/OS as the target of a restore of all of ZooKeeper.
+import { restoreZookeeper } from '../../../../runbooks/restore-zookeeper.ts'
+import { hasContainers } from '../subtree/changes.ts'
+import { sayVersions, type Versions } from '../versions.ts'
+import type { RestoreTarget } from './target.ts'
+
+/** @param taken the version of ZooKeeper that wrote the backup */
+export const intoDcos = (versions: Versions, taken: string): RestoreTarget => ({
+  // TTL znodes need a setting that DC/OS never makes.
+  marks: running => (hasContainers(running ?? taken) ? 'containers' : 'none'),
+  notes: [
+    'All clients need a new session: Mesos masters, Marathon and others restart and elect new leaders. Tasks keep running.',
+    'Agents stay registered: Mesos keeps them in its replicated logs, which are not restored here.',
+    sayVersions(versions),
+  ],
+  runbook: options => restoreZookeeper({ ...options, version: versions.now }),
+})

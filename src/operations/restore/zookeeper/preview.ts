@@ -1,0 +1,83 @@
+// Describes what a restore of all of ZooKeeper would change.
+import { listAll, listSome } from '../../../base/text/list-some.ts'
+import { sayRoughly } from '../../../cli/progress/durations.ts'
+import { sayDuration } from '../../../cluster/config/duration.ts'
+import { hex } from '../../../formats/zookeeper/damage.ts'
+import type { LeftOut, Marks } from '../../../formats/zookeeper/image.ts'
+import { notes } from '../../../plan/words.ts'
+import type { CountedPaths, Differences } from './differences.ts'
+import type { BackupState } from './state-at.ts'
+
+export interface UnreadMembers {
+  readonly members: readonly string[]
+  /** Of the first of them. */
+  readonly why: string
+}
+
+export interface ZookeeperPreview {
+  readonly at: BackupState
+  readonly leftOut: LeftOut
+  readonly marks: Marks
+  /** For each group of members with the same data. */
+  readonly changes: readonly { readonly members: readonly string[]; readonly differences: Differences }[]
+  readonly disagreement: string | undefined
+  readonly unread: UnreadMembers | undefined
+  readonly node: 'master' | 'member'
+  readonly consequences: readonly string[]
+  readonly backAfter: number
+}
+
+export function previewZookeeper(preview: ZookeeperPreview): readonly string[] {
+  const { leftOut, changes, disagreement, unread, node, consequences, backAfter } = preview
+  const { zxid, time } = preview.at
+  const age = time === undefined ? '' : `, ${sayRoughly(Math.max(0, Math.round((Date.now() - time) / 1000)))} old`
+  const when = time === undefined ? '' : ` of ${new Date(time).toISOString()}`
+  return notes(
+    `This restores the state at ${hex(zxid)}${when}${age}. Everything written to ZooKeeper since then is lost.`,
+    `Restored: ${leftOut.kept} znodes with data, ACLs, versions and sequence counters. Not restored: ${leftOut.ephemerals} ephemeral znodes, because their sessions are gone.`,
+    disagreement !== undefined && `The ${node}s disagree now: ${disagreement}.`,
+    ...changes.flatMap(({ members, differences }) =>
+      sayDifferences(differences, changes.length > 1 || unread || disagreement ? ` on ${listAll(members)}` : ''),
+    ),
+    ...sayMarks(preview),
+    `ZooKeeper is stopped on all ${node}s for a short time. If dcosctl dies meanwhile, each ${node} starts it again after ${sayDuration(backAfter)}.`,
+    ...consequences,
+    unread !== undefined &&
+      (changes.length === 0
+        ? `ZooKeeper can't be read now (${unread.why}), so the differences are unknown.`
+        : `What changes on ${listAll(unread.members)} is unknown (${unread.why}).`),
+    `The old data is kept on each ${node} in .dcosctl-restore-RUN/old, next to the new data. Delete it when you no longer need it.`,
+  )
+}
+
+/** @param where empty if all members have the same data */
+function sayDifferences({ created, set, deleted, instances }: Differences, where: string): readonly string[] {
+  if (created.count + set.count + deleted.count === 0)
+    return [
+      where
+        ? `Compared with now${where}: the data and ACLs are the same.`
+        : 'The data and ACLs are the same as now: nothing would change.',
+    ]
+  const { onlyNow, onlyThen } = instances
+  return notes(
+    `Compared with now${where}: ${say(created, 'created')}; ${say(set, 'changed')}; ${say(deleted, 'deleted')}.`,
+    onlyNow.count > 0 &&
+      `${onlyNow.count} instances were started since then. Marathon will not know them and will kill their tasks.`,
+    onlyThen.count > 0 && `${onlyThen.count} instances have ended since then. Marathon will start them again.`,
+  )
+}
+
+const say = ({ count, first }: CountedPaths, done: string): string => {
+  if (count === 0) return `none ${done}`
+  return `${count} ${done} (${listSome(first)}${count > first.length ? ', …' : ''})`
+}
+
+function sayMarks({ leftOut: { containers, ttl }, marks }: ZookeeperPreview): readonly string[] {
+  const lost = notes(
+    containers > 0 && marks === 'none' && `${containers} containers`,
+    ttl > 0 && marks !== 'containers-and-ttl' && `${ttl} TTL znodes`,
+  )
+  return lost.length === 0
+    ? []
+    : [`${lost.join(' and ')} will become persistent znodes, because these servers don't support them.`]
+}

@@ -1,0 +1,55 @@
+// Finds the masters that can fill a ZooKeeper server, or explains what is wrong.
+
+import { refused } from '../../../base/errors.ts'
+import { listVoters, nodeWord, zookeeperLogsOn } from '../../../cluster/context/kind.ts'
+import type { World } from '../../../cluster/context/world.ts'
+import { type Member, majorityOf, troubleWithout } from '../../../plan/facts/zookeeper-members.ts'
+import type { NodeName } from '../../../plan/types.ts'
+
+/** For clusters without a quorum. */
+export const wholeRestore = 'dcosctl restore latest --only zookeeper'
+
+/** The value of `--accept` if another member of a large ensemble is down too. */
+export const acceptUnhealthyMaster = 'unhealthy-master'
+
+/** @throws DcosctlError REFUSED */
+export function whoCanFill(
+  world: Pick<World, 'file'>,
+  node: NodeName,
+  members: readonly Member[],
+  isAccepted: boolean,
+): readonly NodeName[] {
+  const [word, voters] = [nodeWord(world), listVoters(world)]
+  const look = `see why it is down:  ${zookeeperLogsOn(world)}`
+  const why = troubleWithout(node, members)
+  const others = members.filter(({ name }) => name !== node)
+  const healthy = others.filter(({ stands }) => stands === 'leads' || stands === 'in-sync').map(({ name }) => name)
+  if (why === undefined) return healthy
+  const isDown = members.some(({ name, stands }) => name === node && stands === 'out')
+  if (!isDown) throw neededHere(node, others, why, look)
+  const hasLeader = others.some(({ stands }) => stands === 'leads')
+  const serving = others.filter(({ stands }) => stands !== 'out')
+  if (!hasLeader || serving.filter(({ name }) => voters.includes(name)).length < majorityOf(voters.length))
+    throw refused(
+      `ZooKeeper on ${node} can't be rebuilt, because the other ${word}s have no quorum: ${why}.`,
+      `start ZooKeeper on another ${word} first; ${look}`,
+      `if its data is lost there, too, restore a backup on all ${word}s:  ${wholeRestore}`,
+    )
+  if (serving.length > healthy.length)
+    throw refused(`ZooKeeper on ${node} can't be rebuilt yet: ${why}.`, 'wait until it has, then try again')
+  if (isAccepted) return healthy
+  throw refused(
+    `ZooKeeper is unhealthy on another ${word}, too: ${why}.`,
+    `start it there first; ${look}`,
+    `or rebuild ${node} all the same:  --accept ${acceptUnhealthyMaster} --reason '…'`,
+  )
+}
+
+/** Don't stop a working server while another one is down: perhaps you named the wrong one. */
+function neededHere(node: NodeName, others: readonly Member[], why: string, look: string) {
+  const [down, ...more] = others.filter(({ stands }) => stands === 'out')
+  return refused(
+    `ZooKeeper on ${node} is needed now: ${why}.`,
+    down && more.length === 0 ? `did you mean this?  dcosctl restore --only zookeeper --node ${down.name}` : look,
+  )
+}

@@ -1,0 +1,56 @@
+// Compares ip-detect and its like in genconf with those that a master runs.
+
+import { bootstrapName, type World } from '../../../cluster/context/world.ts'
+import type { Settings } from '../../../cluster/dcos/config-yaml.ts'
+import { hashScriptsScript, listDetectScripts } from '../../../cluster/dcos/detect-scripts.ts'
+import { readSaid } from '../../../cluster/dcos/said.ts'
+import { askAsRoot } from '../../../cluster/discovery/node.ts'
+import type { ActionOf } from '../../../plan/actions.ts'
+import type { NodeName } from '../../../plan/types.ts'
+import { hostPath } from '../../../plan/values.ts'
+
+interface ComparedScripts {
+  /** For the plan, a sentence or two each. */
+  readonly changes: readonly string[]
+  readonly pinned: NonNullable<ActionOf<'generate-bundle'>['scripts']>
+}
+
+export async function compareDetectScripts(
+  world: World,
+  master: NodeName,
+  genconf: string,
+  settings: Settings,
+): Promise<ComparedScripts> {
+  const all = listDetectScripts(settings).map(script => ({
+    ...script,
+    file: `${genconf}${script.source.slice('genconf'.length)}`,
+  }))
+  const scripts = all.filter(({ source, file }) => source.startsWith('genconf/') && hostPath.safeParse(file).success)
+  const hashOn = async (node: NodeName, args: readonly string[]) => {
+    const options = { purpose: 'comparing ip-detect and its like', args, timeoutMs: 30_000 }
+    const { value } = readSaid(await askAsRoot(world, node, hashScriptsScript, options))
+    return args.map((_, at) => value(String(at)))
+  }
+  const programs = scripts.map(({ program }) => program)
+  const files = scripts.map(({ file }) => file)
+  const [next, running] = await Promise.all([hashOn(bootstrapName, files), hashOn(master, programs)])
+  const changes = scripts.flatMap((script, at) => {
+    const isUnused = script.isOptional && !running[at] && settings.get('fault_domain_enabled') !== true
+    if (next[at] === running[at] || isUnused) return []
+    const change = next[at] ? `differs from ${script.program} on ${master}` : 'is missing'
+    return [`${script.source} ${change}. It decides ${script.decides} of every node.`]
+  })
+  const uncompared = all
+    .filter(script => !scripts.includes(script))
+    .map(
+      ({ program }) =>
+        `The file that config.yaml names for ${program} was not compared: it is not a plain path in genconf.`,
+    )
+  return {
+    changes: [...changes, ...uncompared],
+    pinned: files.flatMap((file, at) => {
+      const sha256 = next[at]
+      return sha256 ? [{ file, sha256 }] : []
+    }),
+  }
+}

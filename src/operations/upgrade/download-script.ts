@@ -1,0 +1,21 @@
+// Downloads the node upgrade script on a node, and compares it with the plan.
+import { withoutCredentials } from '../../base/without-credentials.ts'
+import { quote } from '../../clients/ssh/quote.ts'
+import type { UpgradeScript } from '../../plan/actions.ts'
+
+export const downloadedScript = '"$folder/dcos_node_upgrade.sh"'
+
+/**
+ * Shell lines that need `$folder`, and exit if they fail. The plan pins the digest; until it is
+ * known, nobody may fill the disk (blocks of 512 bytes).
+ */
+export const downloadScript = ({ url, sha256 }: UpgradeScript): string => `
+(ulimit -f 32768 && exec curl -fsSL --retry 5 --retry-delay 2 --max-time 300 -o ${downloadedScript} ${quote(url)}) || {
+  code=$?
+  echo ${quote(`can't download ${withoutCredentials(url)}`)}
+  exit $code
+}
+printf '%s  %s\\n' ${quote(sha256)} ${downloadedScript} | sha256sum -c --status - || {
+  echo 'the script is not the one that the plan pinned'
+  exit 1
+}`

@@ -1,0 +1,88 @@
+// Compares the numbers of znodes that members report at the same zxid.
+// `srvr` reads the zxid and the number at different moments, and a transaction changes the tree before
+// the zxid (apache/zookeeper DataTree.processTxn). So one difference proves nothing.
+
+import { counted, listAll } from '../../base/text/list-some.ts'
+import type { NodeName } from '../types.ts'
+import { isMajority, type MemberComparison, type MemberGroup, sortGroups } from './member-comparison.ts'
+
+export interface CountSample {
+  readonly name: NodeName
+  readonly zxid: bigint
+  readonly znodes: number
+  readonly isLeader: boolean
+  readonly version: string | undefined
+}
+
+/** The answers of all members to one `srvr` each. */
+export type CountRound = readonly CountSample[]
+
+/** Two members differ if so many rounds say so, and none says otherwise. */
+const minSightings = 4
+
+export interface CountComparison extends MemberComparison {
+  /** A difference was seen, whether or not it is confirmed. */
+  readonly isSuspicious: boolean
+}
+
+export function compareCounts(rounds: readonly CountRound[], voters: readonly NodeName[]): CountComparison {
+  const latest = new Map(rounds.flat().map(sample => [sample.name, sample]))
+  const gaps = (a: NodeName, b: NodeName) => listGaps(rounds, a, b)
+  // Since 3.5 there is /zookeeper/config, which a member of 3.4 may or may not have.
+  const tolerance = new Set([...latest.values()].map(({ version }) => version?.startsWith('3.4.'))).size > 1 ? 1 : 0
+  const isSame = (a: NodeName, b: NodeName) => gaps(a, b).some(gap => Math.abs(gap) <= tolerance)
+
+  let sets: (readonly NodeName[])[] = []
+  for (const name of latest.keys()) {
+    const joined = sets.filter(set => set.some(other => isSame(name, other)))
+    sets = [...sets.filter(set => !joined.includes(set)), [...joined.flat(), name]]
+  }
+  const all = sortGroups(
+    sets.map(members => ({ members, znodes: Math.max(...members.map(name => latest.get(name)?.znodes ?? 0)) })),
+    voters,
+  )
+  const between = (a: MemberGroup, b: MemberGroup) =>
+    a === b ? [] : a.members.flatMap(one => b.members.map(other => gaps(one, other)))
+  const confirmedGap = (a: MemberGroup, b: MemberGroup) =>
+    between(a, b)
+      .find(({ length }) => length >= minSightings)
+      ?.at(-1)
+
+  const first = all.find(group => all.some(other => confirmedGap(group, other) !== undefined)) ?? all[0]
+  const differing = all.flatMap(group => {
+    const gap = first && confirmedGap(group, first)
+    return first && gap !== undefined ? [{ members: group.members, text: formatGap(group, first, gap) }] : []
+  })
+  const isCompared = first && (differing.length > 0 || first.members.length > 1 || latest.size === 1)
+  const groups = isCompared ? [first, ...differing].map(({ members }) => members) : []
+  return {
+    groups,
+    hasMajority: groups.length > 0 && isMajority(first, voters),
+    differences: differing.map(({ text }) => text),
+    notCompared: [...latest.keys()]
+      .filter(name => !groups.flat().includes(name))
+      .map(name => ({ name, why: 'too many writes to find them at the same zxid' })),
+    isSuspicious: all.some(group => all.some(other => between(group, other).flat().length > 0)),
+  }
+}
+
+/** Returns how many more znodes `a` had than `b`, in each round that found them in the same state. */
+function listGaps(rounds: readonly CountRound[], a: NodeName, b: NodeName): readonly number[] {
+  return rounds.flatMap((round, at) => {
+    const [one, other] = [a, b].map(name => round.find(sample => sample.name === name))
+    if (!one || !other) return []
+    const gap = one.znodes - other.znodes
+    if (one.zxid === other.zxid) return [gap]
+    // Until its first write, a new leader reports a zxid that its followers need not have.
+    const leader = round.find(({ isLeader }) => isLeader)
+    const isIdle = leader && (leader.zxid & 0xffff_ffffn) === 0n && one.zxid <= leader.zxid && other.zxid <= leader.zxid
+    const isSettled = ({ name, zxid }: CountSample) =>
+      rounds[at - 1]?.some(was => was.name === name && was.zxid === zxid)
+    return isIdle && (gap === 0 || (isSettled(one) && isSettled(other))) ? [gap] : []
+  })
+}
+
+function formatGap({ members }: MemberGroup, other: MemberGroup, gap: number): string {
+  const amount = `${counted(Math.abs(gap), 'znode')} ${gap < 0 ? 'fewer' : 'more'}`
+  return `${listAll(members)} ${members.length === 1 ? 'has' : 'have'} ${amount} than ${listAll(other.members)} at the same zxid`
+}

@@ -1,0 +1,71 @@
+// Whether ZooKeeper's members have the same data, and which of them have that of the majority.
+
+import { listAll } from '../../base/text/list-some.ts'
+import type { NodeName } from '../types.ts'
+import { majorityOf } from './zookeeper-members.ts'
+
+export interface MemberGroup {
+  /** They have the same data. */
+  readonly members: readonly NodeName[]
+  readonly znodes: number
+}
+
+export interface NotCompared {
+  readonly name: NodeName
+  readonly why: string
+}
+
+export interface MemberComparison {
+  /** The largest first. More than one only if members are known to disagree. */
+  readonly groups: readonly (readonly NodeName[])[]
+  /** Whether the first group has a majority of the ensemble's voters. */
+  readonly hasMajority: boolean
+  /** A sentence for each group after the first. */
+  readonly differences: readonly string[]
+  readonly notCompared: readonly NotCompared[]
+}
+
+/** The most voters first, then the most znodes: a member that is damaged usually lacks some. */
+export const sortGroups = <G extends MemberGroup>(groups: readonly G[], voters: readonly NodeName[]): readonly G[] =>
+  groups.toSorted((a, b) => countVotes(b, voters) - countVotes(a, voters) || b.znodes - a.znodes)
+
+export const isMajority = (group: MemberGroup | undefined, voters: readonly NodeName[]): boolean =>
+  group !== undefined && countVotes(group, voters) >= majorityOf(voters.length)
+
+const countVotes = ({ members }: MemberGroup, voters: readonly NodeName[]): number =>
+  members.filter(name => voters.includes(name)).length
+
+export const disagree = ({ groups }: MemberComparison): boolean => groups.length > 1
+
+/** Returns the members that differ from the majority. Without a majority, nobody can be named. */
+export const findOddMembers = ({ groups, hasMajority }: MemberComparison): readonly NodeName[] =>
+  hasMajority ? groups.slice(1).flat() : []
+
+/** Members of the first group come first, those that differ from it last. */
+export function sortByTrust(names: readonly NodeName[], { groups }: MemberComparison): readonly NodeName[] {
+  if (groups.length < 2) return names
+  const rank = (name: NodeName) => {
+    const at = groups.findIndex(group => group.includes(name))
+    return at === -1 ? 0.5 : at
+  }
+  return names.toSorted((a, b) => rank(a) - rank(b))
+}
+
+export const formatDisagreement = ({ differences, hasMajority }: MemberComparison): string =>
+  [...differences, ...(hasMajority ? [] : ['no majority agrees'])].join('; ')
+
+export const formatNotCompared = ({ notCompared }: MemberComparison): string =>
+  [...Map.groupBy(notCompared, ({ why }) => why)]
+    .map(([why, those]) => `${listAll(those.map(({ name }) => name))} could not be compared (${why})`)
+    .join('; ')
+
+export const deepCheckId = 'zookeeper-same-trees'
+
+/** @param leader is rebuilt first, because a member copies its data from the leader */
+export function adviseOnDisagreement(comparison: MemberComparison, leader?: NodeName): string {
+  const odd = findOddMembers(comparison)
+  const first = odd.find(name => name === leader) ?? odd[0]
+  return first === undefined
+    ? 'see what each would lose in a restore of all:  dcosctl restore latest --only zookeeper --plan'
+    : `rebuild ${first} from the others:  dcosctl restore --only zookeeper --node ${first}`
+}

@@ -1,0 +1,23 @@
+// Finds apps that lack more tasks than before.
+import type { AppBaseline } from '../checks.ts'
+
+/** Unhealthy tasks are as good as missing. */
+const missingOf = ({ instances, running, unhealthy }: AppBaseline): number =>
+  Math.max(0, instances - running) + unhealthy
+
+interface Missing {
+  readonly id: string
+  readonly tasks: number
+}
+
+export const missingTasks = (apps: readonly AppBaseline[]): readonly Missing[] =>
+  apps.map(app => ({ id: app.id, tasks: missingOf(app) })).filter(({ tasks }) => tasks > 0)
+
+/** `/web lacks 2 of 3`, the worst first. */
+export function gotWorse(apps: readonly AppBaseline[], before: readonly Missing[]): readonly string[] {
+  const known = new Map(before.map(({ id, tasks }) => [id, tasks]))
+  return apps
+    .filter(app => missingOf(app) > (known.get(app.id) ?? 0))
+    .toSorted((a, b) => missingOf(b) - missingOf(a))
+    .map(app => `${app.id} lacks ${missingOf(app)} of ${app.instances}`)
+}

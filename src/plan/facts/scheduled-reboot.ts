@@ -1,0 +1,16 @@
+// A reboot that a host will do by itself: when it is due, and how to cancel it.
+import type { NodeName } from '../types.ts'
+
+export type ScheduledReboot =
+  | { readonly kind: 'reboot' | 'shutdown'; readonly dueAt: string }
+  /** On CoreOS and Flatcar, by locksmithd. */
+  | { readonly kind: 'update' }
+
+/** Follows the name of the node. */
+export const formatScheduledReboot = (reboot: ScheduledReboot): string =>
+  reboot.kind === 'update'
+    ? 'has a reboot pending for an OS update, due as soon as locksmithd allows it'
+    : `has a ${reboot.kind} scheduled for ${reboot.dueAt.slice(0, 16).replace('T', ' ')} UTC`
+
+export const formatCancelCommand = (node: NodeName, { kind }: ScheduledReboot): string =>
+  `dcosctl node exec ${node} --sudo -- ${kind === 'update' ? 'systemctl stop locksmithd' : 'shutdown -c'}`

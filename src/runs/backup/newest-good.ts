@@ -1,0 +1,54 @@
+// Finds the newest good backup after a failed night.
+
+import { lookAtStores, type StoreState } from '../../backup/copy/store-states.ts'
+import { ageOf } from '../../cluster/config/duration.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { withWorldOf } from '../../cluster/open.ts'
+import type { AssessedBackup } from '../../store/catalog.ts'
+import type { GoodBackup } from '../notify/night.ts'
+
+type PassedOver = readonly { readonly backup: string; readonly why: string }[]
+
+export type Newest =
+  | { readonly good: GoodBackup | null; readonly where: string; readonly passedOver: PassedOver }
+  /** Why the store could not be read. */
+  | { readonly unknown: string }
+
+/** Of all stores. @param environment of the account that takes the backups, whose key is trusted */
+export async function newestGood(
+  file: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): Promise<{ readonly newest: Newest; readonly states: readonly StoreState[] }> {
+  const { best, states } = await withWorldOf(file, lookAtStores, environment)
+  if ('unknown' in best) return { newest: best, states }
+  const passedOver = best.passedOver.map(({ backup, why }) => ({ backup, why }))
+  return { newest: { good: best.newest ? goodOf(best.newest) : null, where: best.where, passedOver }, states }
+}
+
+export const goodOf = ({ backup, finished, manifest: { started, objects, levels } }: AssessedBackup): GoodBackup => ({
+  backup,
+  started,
+  finished,
+  bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0),
+  objects: objects.length,
+  level: levels.stored ? 'stored' : 'decoded',
+})
+
+/** A sentence for the message about a failed night. Pure. */
+export function sayNewest(newest: Newest, lastHere: GoodBackup | undefined, now: Date): string {
+  const age = ({ finished }: GoodBackup) => ageOf(finished, now)
+  if ('unknown' in newest) {
+    const here = lastHere ? `; the last backup from this host is ${lastHere.backup}, ${age(lastHere)} old` : ''
+    return `The age of the newest good backup is unknown (${newest.unknown})${here}.`
+  }
+  if (!newest.good) return `${whyNone(newest).replace(/^t/, 'T')}.`
+  return `The newest good backup is ${newest.good.backup}, ${age(newest.good)} old.`
+}
+
+/** Names backups that do not count: they may be all that is left, and you could sign them. */
+export function whyNone({ where, passedOver }: Extract<Newest, { where: string }>): string {
+  const [first] = passedOver
+  if (!first) return `there is no good backup in ${where}`
+  const more = passedOver.length > 1 ? `, and ${passedOver.length - 1} more` : ''
+  return `there is no backup in ${where} that can be trusted, but ${first.backup} is there (${first.why})${more}`
+}

@@ -1,0 +1,59 @@
+// Checks whether the previous backup on this host is still running, or hangs.
+import { readFile } from 'node:fs/promises'
+import { DcosctlError } from '../../base/errors.ts'
+import { ageOf } from '../../cluster/config/duration.ts'
+import type { LastBackup } from './record.ts'
+
+/** A backup that takes longer counts as hanging, for example on a dead NFS server. */
+export const hangsAfterHours = 24
+
+/** Boot id and start time tell apart processes with the same id (proc(5), /proc/PID/stat). */
+export async function processMark(pid: number): Promise<string | undefined> {
+  try {
+    const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
+    const stat = await readFile(`/proc/${pid}/stat`, 'utf8')
+    // The name, in parentheses, may itself contain blanks and parentheses.
+    const started = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[22 - 3]
+    return started === undefined ? undefined : `${boot} ${started}`
+  } catch {
+    return undefined
+  }
+}
+
+/** The state of the backup in a record. */
+export type PreviousState =
+  | { readonly is: 'ended' }
+  | { readonly is: 'at work' | 'hangs' | 'killed'; readonly pid: number }
+  /** There is no process in the record: that host has no /proc. */
+  | { readonly is: 'unknown' }
+
+export async function previousState({ started, process, ended }: LastBackup, now: Date): Promise<PreviousState> {
+  if (ended) return { is: 'ended' }
+  if (!process) return { is: 'unknown' }
+  const { pid, mark } = process
+  if ((await processMark(pid)) !== mark) return { is: 'killed', pid }
+  return { is: now.getTime() - Date.parse(started) < hangsAfterHours * 3_600_000 ? 'at work' : 'hangs', pid }
+}
+
+/**
+ * An error if the previous backup hangs; undefined if this one may start.
+ * @throws DcosctlError SKIPPED while the previous backup is running
+ */
+export async function refuseBesidePrevious(last: LastBackup | undefined, now: Date): Promise<DcosctlError | undefined> {
+  if (!last) return undefined
+  const stands = await previousState(last, now)
+  if (stands.is !== 'at work' && stands.is !== 'hangs') return undefined
+  const { pid } = stands
+  const what = `The backup that started at ${last.started} on this host (process ${pid}) is still running`
+  const state = 'No other backup was started.'
+  if (stands.is === 'at work') throw new DcosctlError('SKIPPED', { what: `${what}.`, state })
+  return new DcosctlError('REFUSED', {
+    what: `${what} after ${ageOf(last.started, now)}. It seems to hang, and no other backup can start.`,
+    state,
+    next: [
+      `see what it waits for:  ps -o pid,etime,stat,wchan:32,args -p ${pid}`,
+      `end it:  kill ${pid}`,
+      'then take a new backup:  dcosctl backup',
+    ],
+  })
+}

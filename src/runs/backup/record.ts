@@ -1,0 +1,52 @@
+// Remembers how the latest backup on this host ended, for `schedule show` and metrics.
+import { mkdir, readFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { z } from 'zod'
+import { hasCode } from '../../base/errors.ts'
+import { writeWhole } from '../../base/files/whole-file.ts'
+import { runsFolder } from '../../engine/runs.ts'
+import { goodBackup } from '../notify/night.ts'
+
+const record = z.strictObject({
+  format: z.literal('dcosctl-last-backup'),
+  version: z.literal(1),
+  clusterId: z.string(),
+  started: z.iso.datetime(),
+  /** `mark` tells the process from a later one with the same id. */
+  process: z.strictObject({ pid: z.number(), mark: z.string() }).nullable(),
+  /** Null while it is running, or if it was killed. */
+  ended: z
+    .strictObject({
+      at: z.iso.datetime(),
+      exit: z.number(),
+      code: z.string(),
+      what: z.string(),
+      /** `code` as 0.1.0 called it, for programs that read this file. */
+      was: z.string().exactOptional(),
+    })
+    .nullable(),
+  /** The newest backup that this host took. */
+  lastSuccess: goodBackup.nullable(),
+})
+export type LastBackup = z.output<typeof record>
+
+export const lastBackupPath = (
+  environment: { readonly XDG_STATE_HOME?: string | undefined },
+  cluster: string,
+): string => join(dirname(runsFolder(environment, cluster)), 'last-backup.json')
+
+/** Undefined if there is no readable record of this cluster. @throws if the disk fails */
+export async function readLastBackup(path: string, clusterId: string): Promise<LastBackup | undefined> {
+  try {
+    const seen = record.safeParse(JSON.parse(await readFile(path, 'utf8')))
+    return seen.success && seen.data.clusterId === clusterId ? seen.data : undefined
+  } catch (error) {
+    if (error instanceof SyntaxError || hasCode(error, 'ENOENT')) return undefined
+    throw error
+  }
+}
+
+export async function writeLastBackup(path: string, last: LastBackup): Promise<void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+  await writeWhole(path, `${JSON.stringify(record.parse(last), undefined, 2)}\n`, 0o600)
+}

@@ -1,0 +1,28 @@
+// Sends a test notification to everyone who is notified of backups.
+import { hostname } from 'node:os'
+import { DcosctlError, wrongUsage } from '../../base/errors.ts'
+import type { ClusterFile } from '../../cluster/config/schema.ts'
+import { usualRetries } from '../notify/http-notification.ts'
+import { type Delivery, sendTestNotifications } from '../notify/notify.ts'
+
+/** @throws DcosctlError USAGE if the cluster file lists nobody */
+export async function testNotifications(
+  { notify, cluster }: ClusterFile,
+  environment: NodeJS.ProcessEnv,
+): Promise<readonly Delivery[]> {
+  const about = { cluster, host: hostname(), started: new Date().toISOString() }
+  const deliveries = await sendTestNotifications(notify, about, { environment, patience: usualRetries })
+  if (deliveries.length > 0) return deliveries
+  throw wrongUsage('The cluster file has no `notify` section.', 'add to it:  notify: { webhook: { url: https://… } }')
+}
+
+/** Undefined if all were delivered. */
+export function notificationFailure(deliveries: readonly Delivery[]): DcosctlError | undefined {
+  const failed = deliveries.filter(({ trouble }) => trouble !== undefined)
+  if (failed.length === 0) return undefined
+  return new DcosctlError('CHECK_FAILED', {
+    what: failed.map(({ to, trouble }) => `${to} could not be notified: ${trouble}.`),
+    state: 'Nothing was changed.',
+    next: ['check the `notify` section of the cluster file'],
+  })
+}

@@ -1,0 +1,80 @@
+// Refuses a schedule that would need a passphrase, an SSH agent or a terminal.
+import { access, constants } from 'node:fs/promises'
+import { because, refused } from '../../base/errors.ts'
+import type { SshTarget } from '../../clients/ssh/dial.ts'
+import { routeTo } from '../../clients/ssh/route.ts'
+import { sshFiles } from '../../clients/ssh/ssh-files.ts'
+import type { ClusterFile, SecretSource } from '../../cluster/config/schema.ts'
+import { readSecret } from '../../cluster/config/secret-source.ts'
+import { dialOf } from '../../cluster/context/world.ts'
+import { addressesOf, isSecretSource } from '../notify/notify.ts'
+
+/** @throws DcosctlError REFUSED with everything that would need a person */
+export async function refuseWhatNeedsAPerson(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
+  const secrets = await Promise.all(secretsOf(file).map(([key, source]) => secretTrouble(key, source, environment)))
+  const found = [...(await keyTroubles(file)), ...secrets.flatMap(trouble => trouble ?? [])]
+  if (found.length === 0) return
+  throw refused(
+    ["This backup can't run unattended:", ...found.map(({ what }) => `  ${what}`)],
+    ...new Set(found.map(({ next }) => next)),
+  )
+}
+
+interface Trouble {
+  readonly what: string
+  readonly next: string
+}
+
+/** Every server on the way to a master needs a key without a passphrase. */
+async function keyTroubles(file: ClusterFile): Promise<readonly Trouble[]> {
+  const files = sshFiles()
+  const ssh = { ...file.ssh, agent: undefined }
+  const ways = await Promise.all(
+    file.masters.map(({ name, address }) => routeTo(dialOf(file, { name, address }), ssh, files)),
+  )
+  return [...Map.groupBy(ways.flat(), noOpenKey)].flatMap(([why, targets]) => {
+    if (why === undefined) return []
+    const what = `${[...new Set(targets.map(({ name }) => name))].join(', ')}: ${why}`
+    const next =
+      "create a key without a passphrase, and name it in ssh.identities:  ssh-keygen -t ed25519 -N '' -f ~/.ssh/dcosctl"
+    return { what, next }
+  })
+}
+
+function noOpenKey({ identities }: SshTarget): string | undefined {
+  if (identities.some(({ key }) => key !== undefined)) return undefined
+  if (identities.length === 0) return 'there is no key file, and cron has no SSH agent'
+  const why = identities.map(({ file, unusable, isEncrypted }) =>
+    isEncrypted ? `${file} has a passphrase, and cron has no SSH agent` : (unusable ?? file),
+  )
+  return why.join('; ')
+}
+
+function secretsOf({ ssh, zookeeper, notify }: ClusterFile): readonly (readonly [key: string, source: SecretSource])[] {
+  const all = { 'ssh.sudoPassword': ssh.sudoPassword, 'zookeeper.auth': zookeeper.auth, ...addressesOf(notify) }
+  return Object.entries(all).flatMap(([key, source]) => (source && isSecretSource(source) ? [[key, source]] : []))
+}
+
+async function secretTrouble(
+  key: string,
+  source: SecretSource,
+  environment: NodeJS.ProcessEnv,
+): Promise<Trouble | undefined> {
+  if ('env' in source) {
+    return {
+      what: `${key} comes from the variable ${source.env}, which cron does not set`,
+      next: `put it into a file that only this user can read:  ${key}: { file: /etc/dcosctl/… }`,
+    }
+  }
+  try {
+    if ('file' in source) await access(source.file, constants.R_OK)
+    await readSecret(key, source, environment)
+    return undefined
+  } catch (error) {
+    const next =
+      'file' in source
+        ? `let this user read ${source.file}`
+        : `read ${key} from a file, or from a command that needs no input`
+    return { what: because(error).replace(/\.$/, ''), next }
+  }
+}

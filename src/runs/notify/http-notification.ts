@@ -1,0 +1,87 @@
+// Sends one notification by HTTP. Errors never contain the URL, which may be secret.
+
+import { request as httpRequest } from 'node:http'
+import { request as httpsRequest } from 'node:https'
+import { setTimeout as pause } from 'node:timers/promises'
+import { logged } from '../../base/debug-log.ts'
+import type { Secret } from '../../base/secret.ts'
+import { agentFor, basicLogin, NoWayOut, type Outbound, usualOutbound } from '../../clients/http/outbound.ts'
+
+export interface HttpNotification {
+  readonly url: Secret
+  readonly method: 'GET' | 'POST'
+  readonly json?: object
+}
+
+export interface Retries {
+  /** Milliseconds for one attempt. */
+  readonly timeoutMs: number
+  /** Milliseconds before each further attempt. */
+  readonly pauses: readonly number[]
+}
+
+export const usualRetries: Retries = { timeoutMs: 10_000, pauses: [1_000, 3_000] }
+
+/** Why it was not delivered; undefined if it was. Never rejects. */
+export async function sendHttp(
+  notification: HttpNotification,
+  { timeoutMs, pauses }: Retries,
+  outbound: Outbound = usualOutbound,
+): Promise<string | undefined> {
+  const url = URL.parse(notification.url.reveal())
+  if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
+  for (const before of [...pauses, undefined]) {
+    // Even the host's name may be secret.
+    const operation = {
+      kind: 'http',
+      node: '-',
+      purpose: `${notification.method} to a notification's address`,
+    } as const
+    const status = logged(operation, () => statusOf(url, notification, timeoutMs, outbound), String)
+    const { trouble, again } = await status.then(verdictOn, error => ({
+      trouble: sayFailure(error, timeoutMs),
+      again: true,
+    }))
+    if (trouble === undefined || !again || before === undefined) return trouble
+    await pause(before)
+  }
+  return undefined
+}
+
+function statusOf(
+  url: URL,
+  { method, json }: HttpNotification,
+  timeoutMs: number,
+  outbound: Outbound,
+): Promise<number> {
+  const authorization = basicLogin(url)
+  const headers = {
+    'user-agent': 'dcosctl',
+    accept: '*/*',
+    ...(authorization && { authorization }),
+    ...(json && { 'content-type': 'application/json' }),
+  }
+  const options = { method, headers, agent: agentFor(url.protocol, outbound), signal: AbortSignal.timeout(timeoutMs) }
+  const request = url.protocol === 'https:' ? httpsRequest : httpRequest
+  return new Promise((resolve, reject) => {
+    request(url.origin + url.pathname + url.search, options)
+      .on('error', reject)
+      .on('response', answer => resolve(answer.destroy().statusCode ?? 0))
+      .end(json && JSON.stringify(json))
+  })
+}
+
+/** A redirection may lead to a login page, which would answer 200. */
+function verdictOn(status: number): { readonly trouble?: string; readonly again: boolean } {
+  if (status >= 200 && status < 300) return { again: false }
+  const trouble = `it answered ${status}${status < 400 ? ', a redirection, which is not followed' : ''}`
+  return { trouble, again: status === 429 || status >= 500 }
+}
+
+/** Only error codes: Node's messages contain parts of the URL. */
+function sayFailure(error: unknown, timeoutMs: number): string {
+  if (error instanceof NoWayOut) return error.message
+  if (!(error instanceof Error)) return 'it could not be reached'
+  if (error.name === 'AbortError') return `no answer within ${timeoutMs / 1000} s`
+  return `it could not be reached (${'code' in error ? error.code : error.name})`
+}

@@ -1,0 +1,82 @@
+// Writes metrics of the latest backup for the node exporter's textfile collector. Pure.
+import { exitCodes } from '../../base/errors.ts'
+import { prometheusText } from '../../formats/prometheus.ts'
+import { type Begun, type Ended, type GoodBackup, type StoreFigures, secondsOf } from './night.ts'
+
+/** `lastSuccess`: the newest backup from this host, so that a failed night does not hide it. */
+export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | undefined): string {
+  const { cluster } = night
+  const over = 'code' in night ? night : night.previous
+  // Null: the store has none. Undefined: the store did not answer, and this host remembers none.
+  const newest = 'code' in night && night.newest !== undefined ? night.newest : lastSuccess
+  // 0 rather than nothing: an alarm on the age would stay silent without a value.
+  const newestAt = newest === null ? 0 : stamp(newest?.finished)
+  const metrics: readonly (readonly [
+    name: string,
+    help: string,
+    value: number | undefined,
+    labels?: object | undefined,
+  ])[] = [
+    ['last_start_timestamp_seconds', 'When the latest backup started.', stamp(night.started)],
+    ['last_end_timestamp_seconds', 'When the latest backup ended, whether it succeeded or not.', stamp(over?.ended)],
+    ['last_duration_seconds', 'How long it took.', over && secondsOf(over)],
+    ['last_exit_code', 'Its exit code: 0 if it succeeded, 5 if it was skipped, else it failed.', over?.exit],
+    ['last_skipped', '1 if it was skipped because another run was active.', over && Number(over.exit === skipped)],
+    ['last_failed', '1 if it failed.', over && Number(over.exit !== 0 && over.exit !== skipped)],
+    [
+      'last_success_timestamp_seconds',
+      'When the latest successful backup from this host ended.',
+      stamp(lastSuccess?.finished),
+    ],
+    ['last_success_duration_seconds', 'How long it took.', lastSuccess && took(lastSuccess)],
+    ['newest_good_timestamp_seconds', 'When the newest good backup of all stores ended; 0 if there is none.', newestAt],
+    ['newest_good_bytes', 'Its size in the store.', newest?.bytes],
+    ['newest_good_objects', 'How many objects it has.', newest?.objects],
+    [
+      'newest_good_level',
+      'How it was verified: stored if it was also read back from the store, else decoded.',
+      newest ? 1 : undefined,
+      newest ? { level: newest.level } : undefined,
+    ],
+  ]
+  const ofCluster = { cluster: cluster.name, cluster_id: cluster.id }
+  const ofStores = storeMetrics.map(([name, help, read]) => ({
+    name: `dcosctl_backup_store_${name}`,
+    help,
+    samples: (night.stores ?? []).flatMap(store => {
+      const value = read(store)
+      return value === undefined ? [] : { value: Number(value), labels: { ...ofCluster, store: store.name } }
+    }),
+  }))
+  return prometheusText([
+    ...metrics.flatMap(([name, help, value, labels]) =>
+      value === undefined
+        ? []
+        : {
+            name: `dcosctl_backup_${name}`,
+            help,
+            samples: [{ value, labels: { ...ofCluster, ...labels } }],
+          },
+    ),
+    ...ofStores.filter(({ samples }) => samples.length > 0),
+  ])
+}
+
+const storeMetrics: readonly (readonly [
+  name: string,
+  help: string,
+  read: (store: StoreFigures) => number | boolean | undefined,
+])[] = [
+  [
+    'newest_good_timestamp_seconds',
+    'When the newest good backup in this store ended; 0 if there is none.',
+    ({ newestAt }) => (newestAt === null ? 0 : stamp(newestAt)),
+  ],
+  ['up', '1 if it answered at the end of the latest backup.', ({ isUp }) => isUp],
+  ['lost_backup', '1 if it has lost a backup that this host wrote.', ({ hasLost }) => hasLost],
+]
+
+const skipped = exitCodes.SKIPPED.exit
+const took = ({ started, finished }: GoodBackup): number => secondsOf({ started, ended: finished })
+const stamp = (moment: string | undefined): number | undefined =>
+  moment === undefined ? undefined : Date.parse(moment) / 1000

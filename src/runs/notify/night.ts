@@ -1,0 +1,59 @@
+// The result of one backup, as notifications describe it.
+import { z } from 'zod'
+import type { Code } from '../../base/errors.ts'
+
+export type Moment = 'start' | 'success' | 'failure' | 'skipped'
+
+/** What to say about a complete backup without reading the store again. */
+export const goodBackup = z.strictObject({
+  backup: z.string(),
+  started: z.iso.datetime(),
+  finished: z.iso.datetime(),
+  bytes: z.number(),
+  objects: z.number(),
+  level: z.enum(['decoded', 'stored']),
+})
+export type GoodBackup = Readonly<z.output<typeof goodBackup>>
+
+/** What metrics need to know about a finished backup. */
+interface Over {
+  readonly started: string
+  readonly ended: string
+  readonly exit: number
+}
+
+/** What is unknown is left out. */
+export interface StoreFigures {
+  readonly name: string
+  readonly isUp?: boolean
+  /** When its newest good backup ended; null if it has none. */
+  readonly newestAt?: string | null | undefined
+  readonly hasLost?: boolean
+}
+
+export interface Begun {
+  readonly cluster: { readonly name: string; readonly id: string }
+  readonly host: string
+  readonly started: string
+  /** The previous backup: its metrics remain until this one has finished. */
+  readonly previous?: Over
+  readonly stores?: readonly StoreFigures[]
+}
+
+export interface Ended extends Begun, Over {
+  /** DONE, or the name of the error. */
+  readonly code: 'DONE' | Code
+  readonly what: string
+  readonly state?: string
+  readonly next: readonly string[]
+  /** The newest good backup, this one included. Null if there is none, undefined if unknown. */
+  readonly newest: GoodBackup | null | undefined
+}
+
+export function momentOf(night: Begun | Ended): Moment {
+  if (!('code' in night)) return 'start'
+  return night.code === 'DONE' ? 'success' : night.code === 'SKIPPED' ? 'skipped' : 'failure'
+}
+
+export const secondsOf = ({ started, ended }: { readonly started: string; readonly ended: string }): number =>
+  Math.max(0, (Date.parse(ended) - Date.parse(started)) / 1000)

@@ -1,6 +1,0 @@
-// Reads a master's metrics.
-import { masterHealth } from '../mesos/master.ts'
-import { sharedAnswer } from './shared-answer.ts'
-
-/** Mesos answers `/metrics/snapshot` twice a second (libprocess, metrics.cpp). */
-export const healthOf = sharedAnswer(masterHealth, 500)
