@@ -1,7 +1,7 @@
 // Two projects. `unit` needs little but Node, `lab` needs root (test/lab/README.md).
 // A file says `@module-tag slow` if it takes more than a second. CI leaves out those tagged `extended` or `endurance`.
 import { defineConfig } from 'vitest/config'
-import { hangLimitMs } from './test/hang-limit.ts'
+import { hangLimitMs } from './test/utils/hang-limit.ts'
 
 export default defineConfig({
   test: {
@@ -16,7 +16,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/lab/**', 'test/end-to-end/**', 'test/security/nodes.test.ts'],
+          exclude: ['test/lab/**', 'test/e2e/**', 'test/security/nodes.test.ts'],
           // They catch what hangs, also where the machine has much else to do.
           testTimeout: 5 * hangLimitMs,
           hookTimeout: 5 * hangLimitMs,
@@ -27,8 +27,8 @@ export default defineConfig({
       {
         test: {
           name: 'lab',
-          include: ['test/lab/**/*.test.ts', 'test/end-to-end/**/*.test.ts', 'test/security/nodes.test.ts'],
-          globalSetup: 'test/end-to-end/build-dcosctl.ts',
+          include: ['test/lab/**/*.test.ts', 'test/e2e/**/*.test.ts', 'test/security/nodes.test.ts'],
+          globalSetup: 'test/e2e/build-dcosctl.ts',
           testTimeout: 300_000,
           hookTimeout: 600_000,
           maxWorkers: 3,

@@ -6,7 +6,7 @@ import { defaultKeepalive, openHosts } from '../../src/clients/ssh/hosts.ts'
 import { decodeZookeeperArchive } from '../../src/formats/zookeeper/decode-archive.ts'
 import { zookeeperCopyScript } from '../../src/formats/zookeeper/hot-copy.ts'
 import { backupWriter } from '../../src/store/backup-writer.ts'
-import { contentOf } from '../store/content-of.ts'
+import { contentOf } from '../unit/store/content-of.ts'
 import { benchStore, cluster, readSettings } from './bench-store.ts'
 
 const [file = '', backup = '', readBack = ''] = process.argv.slice(2)

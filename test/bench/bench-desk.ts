@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
+import { clusterFile } from '../compat/control-host.ts'
 import { until } from '../lab/deadline.ts'
 import { type Lab, type LabOptions, labUp } from '../lab/lab.ts'
 import { repository } from '../lab/paths.ts'
-import { clusterFile } from '../released/control-host.ts'
-import { hasKeyAlready } from '../signing.ts'
+import { hasKeyAlready } from '../utils/signing.ts'
 import { type Cost, cost } from './measure.ts'
 
 export interface BenchDesk {

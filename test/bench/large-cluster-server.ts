@@ -7,9 +7,9 @@ import type { Duplex } from 'node:stream'
 import ssh2, { type Connection, type ServerChannel } from 'ssh2'
 import { stringify } from 'yaml'
 import type { ServiceAnswer } from '../../src/clients/http/service.ts'
-import { fakeWorld } from '../fake-world.ts'
-import { hasKeyAlready } from '../signing.ts'
-import { makeKey } from '../ssh/keys.ts'
+import { makeKey } from '../unit/clients/ssh/keys.ts'
+import { fakeWorld } from '../utils/fake-world.ts'
+import { hasKeyAlready } from '../utils/signing.ts'
 
 const [folder = '.'] = process.argv.slice(2)
 const sizes = { agents: 10_000, apps: 4_000, pods: 1_000, tasksOfApp: 4 }

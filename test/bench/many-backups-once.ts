@@ -4,8 +4,8 @@ import { loadConfig, openStore } from '../../src/cluster/context/open-store.ts'
 import { newRunName } from '../../src/engine/runs.ts'
 import { backupWriter } from '../../src/store/backup-writer.ts'
 import { once } from '../../src/store/bytes.ts'
-import { ownKey } from '../signing.ts'
-import { contentOf } from '../store/content-of.ts'
+import { contentOf } from '../unit/store/content-of.ts'
+import { ownKey } from '../utils/signing.ts'
 
 const file = await loadConfig({})
 const store = await openStore(file)

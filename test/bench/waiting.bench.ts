@@ -1,7 +1,7 @@
 // What people wait for on 3 masters and 3 agents, beside releases 0.3.0 and 0.4.0 in the same run.
 import { join } from 'node:path'
+import { releasedDcosctl, releaseUnavailable } from '../compat/released-dcosctl.ts'
 import { labUnavailable } from '../lab/lab.ts'
-import { releasedDcosctl, releaseUnavailable } from '../released/released-dcosctl.ts'
 import { type BenchDesk, built, withDesk } from './bench-desk.ts'
 import { inTurn } from './in-turn.ts'
 import { type Cost, medianCost, missing } from './measure.ts'

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { unless } from '../needs.ts'
+import { unless } from '../utils/needs.ts'
 import { command } from './command.ts'
 import { until } from './deadline.ts'
 import { type Lab, labUnavailable, labUp } from './lab.ts'

@@ -6,8 +6,8 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { notInstalled } from '../needs.ts'
-import { rootOf } from '../unpacked.ts'
+import { notInstalled } from '../utils/needs.ts'
+import { rootOf } from '../utils/unpacked.ts'
 
 const run = promisify(execFile)
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { notInstalled } from '../needs.ts'
+import { notInstalled } from '../utils/needs.ts'
 import { radosgwUnavailable } from './radosgw.ts'
 import type { Say } from './say.ts'
 

@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { gathered, once } from '../../src/store/bytes.ts'
 import { directoryStore } from '../../src/store/directory.ts'
-import { unless } from '../needs.ts'
-import { keys } from '../store/conformance.ts'
+import { keys } from '../unit/store/conformance.ts'
+import { unless } from '../utils/needs.ts'
 import { labUnavailable } from './requirements.ts'
 
 describe('a disk of 4 MB', unless(labUnavailable({ s3: false })), () => {

@@ -1,10 +1,10 @@
 // The S3 store on real servers besides Ceph.
 import { afterAll, describe } from 'vitest'
-import { condaMissing } from '../conda.ts'
-import { unless } from '../needs.ts'
-import { keepsThePromisesOfAStore } from '../store/conformance.ts'
-import { minios, seaweedfs, startRealServer } from '../store/real-servers.ts'
-import { keepsThePromisesOfS3 } from '../store/s3-conformance.ts'
+import { keepsThePromisesOfAStore } from '../unit/store/conformance.ts'
+import { minios, seaweedfs, startRealServer } from '../unit/store/real-servers.ts'
+import { keepsThePromisesOfS3 } from '../unit/store/s3-conformance.ts'
+import { condaMissing } from '../utils/conda.ts'
+import { unless } from '../utils/needs.ts'
 
 const servers = [
   // It lists uploads only by their whole key (minio/minio#20989), and removes stale ones itself after a day.

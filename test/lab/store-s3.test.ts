@@ -7,12 +7,12 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 
 import { collected, gathered, once } from '../../src/store/bytes.ts'
-import { unless } from '../needs.ts'
-import { keepsThePromisesOfAStore, keys } from '../store/conformance.ts'
-import { shortPatience } from '../store/double-store.ts'
-import { faultyProxy } from '../store/faulty-proxy.ts'
-import { openStore } from '../store/open-store.ts'
-import { keepsThePromisesOfS3 } from '../store/s3-conformance.ts'
+import { keepsThePromisesOfAStore, keys } from '../unit/store/conformance.ts'
+import { shortPatience } from '../unit/store/double-store.ts'
+import { faultyProxy } from '../unit/store/faulty-proxy.ts'
+import { openStore } from '../unit/store/open-store.ts'
+import { keepsThePromisesOfS3 } from '../unit/store/s3-conformance.ts'
+import { unless } from '../utils/needs.ts'
 import { radosgwKmsKey, radosgwUnavailable, startRadosgw } from './radosgw.ts'
 
 const unavailable = radosgwUnavailable()

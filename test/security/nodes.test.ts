@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { onNode } from '../end-to-end/lab-cluster.ts'
-import { type Operator, operatorOf, untilWell } from '../end-to-end/operator.ts'
+import { onNode } from '../e2e/lab-cluster.ts'
+import { type Operator, operatorOf, untilWell } from '../e2e/operator.ts'
 import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
 
-import { unless } from '../needs.ts'
+import { unless } from '../utils/needs.ts'
 
 const why = labUnavailable({ s3: false })
 /** Root's, and empty: whatever root is led to do out of a service's folder shows here. */

@@ -17,8 +17,8 @@ import { refuseWhatOthersCanWrite } from '../../src/runs/journal-owner.ts'
 import { resumeRun } from '../../src/runs/resume.ts'
 import { planAgain, readSavedPlan } from '../../src/runs/saved-plan.ts'
 import { directoryStore } from '../../src/store/directory.ts'
-import { fakeWorld } from '../fake-world.ts'
-import { scratch } from '../scratch.ts'
+import { fakeWorld } from '../utils/fake-world.ts'
+import { scratch } from '../utils/scratch.ts'
 import { everyAction, everyPart } from './every-part.ts'
 
 describe('an upgrade from a saved plan', () => {

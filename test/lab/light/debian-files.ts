@@ -1,7 +1,7 @@
 // The programs of this machine that a light node gets: files of installed Debian packages and of all they depend on.
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { rootOf } from '../../unpacked.ts'
+import { rootOf } from '../../utils/unpacked.ts'
 import { unlessMissing } from './in-node.ts'
 
 /** Beside what Debian calls essential: what the upgrade script, the services and dcosctl's steps need. */

@@ -1,6 +1,6 @@
 // What tests of the light lab need.
-import { notInstalled } from '../../needs.ts'
-import { rootOf } from '../../unpacked.ts'
+import { notInstalled } from '../../utils/needs.ts'
+import { rootOf } from '../../utils/unpacked.ts'
 
 const programs = [
   'sshd',

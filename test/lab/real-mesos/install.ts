@@ -1,8 +1,8 @@
 // Gets Apache Mesos from published packages, once per machine. README.md says how.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type CondaProgram, condaFolder, condaMissing, ensureConda } from '../../conda.ts'
-import { notInstalled } from '../../needs.ts'
+import { type CondaProgram, condaFolder, condaMissing, ensureConda } from '../../utils/conda.ts'
+import { notInstalled } from '../../utils/needs.ts'
 import type { Say } from '../say.ts'
 import type { MesosKind } from '../topology.ts'
 

@@ -1,5 +1,5 @@
 // An app or pod of the simulated Marathon, and the answers with which it refuses one.
-// The rules are dcosctl's own. test/marathon/simulated.test.ts compares the answers with recordings.
+// The rules are dcosctl's own. test/unit/clients/marathon/simulated.test.ts compares the answers with recordings.
 import { isDeepStrictEqual } from 'node:util'
 import { LocatedValue } from '../../../src/clients/marathon/located-value.ts'
 import { interpret, type Kind } from '../../../src/clients/marathon/rules/interpret.ts'

@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync, symlinkSync, writ
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { notInstalled } from '../../needs.ts'
+import { notInstalled } from '../../utils/needs.ts'
 import type { ServiceFault } from './faults.ts'
 import { faultsFolder } from './faults.ts'
 import { nodeFiles } from './install.ts'

@@ -1,0 +1,57 @@
+// Adds a release to the museum: its own dcosctl works on labs, and what it stored and printed is kept.
+//   node test/compat/add-release.ts COMMIT [SITE…]
+// Needs what the full lab needs (test/lab/README.md), age-keygen, jq and zstd. A site that is there is never made again.
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type Lab, type LabOptions, labUp } from '../lab/lab.ts'
+import { controlHost } from './control-host.ts'
+import { recordCluster } from './record/cluster.ts'
+import { recordEnsemble } from './record/ensemble.ts'
+import { recordMaintenance } from './record/maintenance.ts'
+import { createRecorder, pack, type Recorder } from './record/recorder.ts'
+import { releasedDcosctl } from './released-dcosctl.ts'
+import { type Site, sites } from './sites.ts'
+
+interface Recording {
+  readonly lab: LabOptions
+  readonly logName: string
+  record(lab: Lab, recorder: Recorder, commit: string): Promise<void>
+}
+
+const recordings: Readonly<Record<Site, Recording>> = {
+  host: { lab: {}, logName: 'made.log', record: recordCluster },
+  maintenance: { lab: { agents: 2, s3: false }, logName: 'made-maintenance.log', record: recordMaintenance },
+  ensemble: { lab: { hosts: 3, s3: false }, logName: 'made-ensemble.log', record: recordEnsemble },
+}
+
+const [commit, ...named] = process.argv.slice(2)
+const wanted = sites.filter(site => named.length === 0 || named.includes(site))
+if (commit === undefined || wanted.length < named.length)
+  throw new Error(`Usage: node test/compat/add-release.ts COMMIT [${sites.join('|')}]…`)
+for (const site of wanted) await addSite(commit, site)
+
+/** A recording that fails leaves nothing in the museum. */
+async function addSite(commit: string, site: Site): Promise<void> {
+  const museum = join(import.meta.dirname, 'museum', commit)
+  const archive = `${site}.tar.zst`
+  if (existsSync(join(museum, archive))) throw new Error(`${museum} has ${archive} already. It is never made again.`)
+  const { lab: options, logName, record } = recordings[site]
+  const program = releasedDcosctl(commit)
+  const dir = mkdtempSync(join(tmpdir(), 'dcosctl-museum-'))
+  const output = join(dir, 'output')
+  mkdirSync(output)
+  const lab = await labUp({ ...options, dir: join(dir, 'lab') })
+  const host = controlHost(lab, program)
+  try {
+    await record(lab, createRecorder(host, output, logName), commit)
+    rmSync(join(host.home, '.cache'), { recursive: true, force: true })
+    const owners = ['--sort=name', '--owner=0', '--group=0', '--numeric-owner']
+    pack(['-C', host.folder, ...owners, 'home', 'cron.d'], join(output, archive))
+    cpSync(output, museum, { recursive: true })
+  } finally {
+    await lab.down()
+    host.close()
+    rmSync(dir, { recursive: true, force: true })
+  }
+}

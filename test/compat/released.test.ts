@@ -1,0 +1,151 @@
+// @module-tag slow
+// What released versions stored opens, and what they were told to do still works. Nothing here is ever regenerated.
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Config } from '@oclif/core'
+import { describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { clusterFilePlaces, loadClusterFile } from '../../src/cluster/config/load.ts'
+import { decodeJournal } from '../../src/engine/journal.ts'
+import { exceptions, isException } from './exceptions.ts'
+import { findAnswerFolders, hostOf, json, museum, recordedOf, releasedSites, releases, root } from './museum.ts'
+import { lost, otherValues } from './shapes.ts'
+
+/** The number of each release in the museum, as the changelog has it. */
+const versions: Readonly<Record<string, string>> = {
+  '1bc8f62': '0.1.0',
+  f30737d7: '0.2.0',
+  b3218cff: '0.3.0',
+  '335216ac': '0.4.0',
+}
+
+const foldersIn = (path: string): readonly string[] => readdirSync(path).filter(name => /^\d{4}-/.test(name))
+
+test('this version is not released yet, or the museum has what it stored', () => {
+  const { version } = json(join(root, 'package.json')) as { version: string }
+  const unreleased = /^## (\S+) - unreleased$/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1]
+
+  expect([unreleased, ...releases.map(release => versions[release])]).toContain(version)
+})
+
+test('the changelog names every exception', () => {
+  const changelog = readFileSync(join(root, 'CHANGELOG.md'), 'utf8')
+  const lines = changelog.match(/^- An exception: .*(\n {2}.*)*/gm) ?? []
+
+  expect(exceptions.filter(({ word }) => !lines.some(line => line.includes(word)))).toEqual([])
+  expect(lines).toHaveLength(exceptions.length)
+})
+
+describe.each(releases)('%s', release => {
+  const kept = (...path: readonly string[]) => join(museum, release, ...path)
+
+  test('every command, argument and flag is still there', async () => {
+    const { commands } = await Config.load(root)
+    const now = new Map(commands.map(command => [command.id, command]))
+    const gone: string[] = []
+    for (const [id, was] of Object.entries(json(kept('commands.json')) as Record<string, (typeof commands)[number]>)) {
+      const is = now.get(id)
+      if (!is) gone.push(id)
+      for (const [name, flag] of Object.entries(was.flags)) {
+        const found = is?.flags[name]
+        const options = (flag as { options?: string[] }).options ?? []
+        if (found?.type !== flag.type || found.char !== flag.char) gone.push(`${id} --${name}`)
+        const allowed = (found as { options?: string[] } | undefined)?.options
+        for (const option of allowed ? options : [])
+          if (!allowed?.includes(option)) gone.push(`${id} --${name} ${option}`)
+      }
+      for (const [name, flag] of Object.entries(is?.flags ?? {}))
+        if (flag.required && !was.flags[name]?.required) gone.push(`${id} wants --${name} now`)
+      const names = Object.keys(is?.args ?? {})
+      for (const [at, name] of Object.keys(was.args).entries())
+        if (names[at] === undefined || (is?.args[name]?.required && !was.args[name]?.required))
+          gone.push(`${id} ${name}`)
+    }
+    expect(gone).toEqual([])
+  })
+})
+
+describe.each(releasedSites)('%s, %s', (release, site) => {
+  test('its backups open whole, in every store', async () => {
+    const { home, dcosctl } = hostOf(release, site)
+    for (const config of readdirSync(home).filter(name => name.endsWith('.yaml'))) {
+      const { store, copies } = parse(readFileSync(join(home, config), 'utf8'))
+      for (const [name, { directory }] of Object.entries<{ directory: string }>({ main: store, ...copies })) {
+        const from = ['--config', config, '--store', name]
+        const stored = foldersIn(join(directory, 'lab'))
+        const { answer: list } = await dcosctl('backup', 'list', ...from)
+        expect(list.damaged).toEqual([])
+        expect(list.whole.map(({ backup }: { backup: string }) => backup).toSorted()).toEqual(stored)
+
+        const key = 'keys/THROW-AWAY-age.key'
+        const identity = existsSync(join(home, key)) ? ['--identity', key] : []
+        const { answer } = await dcosctl('backup', 'verify', '--all', '--open', '--no-record', ...from, ...identity)
+        expect(stored).not.toEqual([])
+        expect(answer.backups).toHaveLength(stored.length)
+        for (const { backup, findings, reached } of answer.backups)
+          expect({ backup, findings, reached }).toEqual({ backup, findings: [], reached: 'opened' })
+      }
+    }
+  })
+
+  /** As its operator has it: what had no signature was signed. */
+  async function signedHost() {
+    const host = hostOf(release, site)
+    if (isException(release, 'unsigned backups')) {
+      expect((await host.dcosctl('backup', 'verify', '--all', '--no-record')).exit).toBe(3)
+      const signed = await host.dcosctl('backup', 'sign', '--all', '--reason', 'taken with 0.1', '--confirm', 'lab')
+      expect(signed.exit).toBe(0)
+    }
+    return host
+  }
+
+  test('its backups are as good as they were: verify exits as it did', async () => {
+    const { dcosctl } = await signedHost()
+    expect((await dcosctl('backup', 'verify', '--all', '--no-record')).exit).toBe(0)
+  })
+
+  test('its cluster files are read', async () => {
+    const { home } = hostOf(release, site)
+    const names = readdirSync(home, { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith('.yaml'))
+
+    expect(names.length).toBeGreaterThan(site === 'host' ? 3 : 0)
+    for (const name of names) {
+      const { file } = await loadClusterFile(clusterFilePlaces(join(home, name), {}, home))
+      expect(file.masters, name).not.toEqual([])
+    }
+  })
+
+  test('its runs are shown as they were left', async () => {
+    const { home, dcosctl } = hostOf(release, site)
+    const runs = join(home, '.local/state/dcosctl/lab/runs')
+    for (const run of foldersIn(runs)) {
+      decodeJournal(readFileSync(join(runs, run, 'journal.jsonl')), run)
+      expect((await dcosctl('run', 'show', run)).exit).toBe(0)
+    }
+  })
+
+  test('its runs are shown as they were when their process was killed', async () => {
+    const { home, dcosctl } = hostOf(release, site)
+    const killed = readdirSync(home).filter(name => name.startsWith('state-of-killed-'))
+
+    expect(killed).not.toEqual([])
+    for (const folder of killed) {
+      const [run = ''] = foldersIn(join(home, folder))
+      cpSync(join(home, folder), join(home, '.local/state/dcosctl/lab/runs'), { recursive: true })
+      expect(await dcosctl('run', 'show', run)).toMatchObject({ exit: 0, answer: { run } })
+    }
+  })
+
+  /** Those that need no cluster; test/e2e asks all of them in the lab. */
+  const offline = /^(backup-(list|show|verify|diff|diff-stat)|run-(list|show|log)|inspect-.*|error-(usage|no-backup))$/
+  const recorded = findAnswerFolders(release, site)
+    .filter(folder => folder !== 'json-paused')
+    .flatMap(folder => recordedOf(release, folder))
+  for (const { name, exit, words, answer } of recorded.filter(each => offline.test(each.name)))
+    test(`\`${words} --json\` prints what it did, and exits with ${exit}`, async () => {
+      const { dcosctl } = await (name === 'backup-verify' ? signedHost() : hostOf(release, site))
+      const now = await dcosctl(...words.split(' '))
+      const fields = [...lost(answer, now.answer), ...otherValues(answer, now.answer)]
+      expect({ exit: now.exit, fields }).toEqual({ exit, fields: [] })
+    })
+})

@@ -1,0 +1,51 @@
+// Breaks masters by chance, one or two at a time, and mends them again.
+import { setTimeout as pause } from 'node:timers/promises'
+import { because } from '../../../src/base/errors.ts'
+import type { Lab } from '../../lab/lab.ts'
+import { mastersOf } from '../lab-cluster.ts'
+import type { Dice } from './dice.ts'
+
+const faults = ['freeze', 'reboot', 'power-cut', 'cut', 'operator-cut', 'zookeeper-frozen', 'refuse-ssh'] as const
+
+export type Say = (text: string) => void
+
+/** Seconds that a fault lasts, and that all is whole between two. */
+const lasts = [2, 6, 15, 25]
+const wholeFor = [1, 4, 10]
+
+/** Until the signal; then every master is whole again. */
+export async function breakMasters(lab: Lab, dice: Dice, say: Say, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const first = dice.oneOf(mastersOf(lab))
+    // Of three masters two make no quorum: now and then that happens as well.
+    const others = mastersOf(lab).filter(node => node !== first)
+    const hit = dice.below(4) === 0 ? [first, dice.oneOf(others)] : [first]
+    const planned = hit.map(node => ({ node, fault: dice.oneOf(faults) }))
+    const seconds = dice.oneOf(lasts)
+    const whole = dice.oneOf(wholeFor)
+    await Promise.all(planned.map(each => switched(lab, each, 'on', say)))
+    await waited(seconds, signal)
+    await Promise.all(planned.map(each => switched(lab, each, 'off', say)))
+    await waited(whole, signal)
+  }
+}
+
+async function switched(
+  lab: Lab,
+  { node, fault }: { readonly node: string; readonly fault: (typeof faults)[number] },
+  state: 'on' | 'off',
+  say: Say,
+): Promise<void> {
+  if (fault === 'reboot' && state === 'off') return
+  try {
+    await lab.fault(fault, node, state)
+    say(`${node}: ${fault} ${state}`)
+  } catch (error) {
+    // An upgrade may have stopped what was to be frozen.
+    if (state === 'off') throw error
+    say(`${node}: no ${fault} now: ${because(error).split('\n')[0]}`)
+  }
+}
+
+const waited = (seconds: number, signal: AbortSignal): Promise<unknown> =>
+  pause(seconds * 1000, undefined, { signal }).catch(() => undefined)

@@ -1,0 +1,41 @@
+// @module-tag extended
+// @module-tag long
+// Nights around an upgrade, each on a fresh cluster: solved by typing only what dcosctl suggests. See `spendNight`.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { notInstalled, unless } from '../utils/needs.ts'
+import { keepTranscript, nightOf, sceneOf, untilHealthy } from './scene.ts'
+import { upgradeIncidents } from './upgrade-incidents.ts'
+
+const why = notInstalled(['tmux']) ?? labUnavailable({ s3: false })
+
+describe('nights around an upgrade', unless(why), () => {
+  let folder = ''
+  let lab: Lab
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'dcosctl-on-call-'))
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 3, agents: 2, s3: false })
+  })
+  afterAll(async () => {
+    await lab?.down()
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  test.each(upgradeIncidents)('$name', async incident => {
+    await lab.reset()
+    const scene = sceneOf(lab)
+    onTestFinished(() => scene.close())
+    await untilHealthy(scene.desk)
+    await incident.happens(scene)
+
+    const night = await nightOf(scene, incident)
+
+    keepTranscript(incident.name, night)
+    expect(night.isSolved, night.transcript).toBe(true)
+    expect(await incident.isOver(scene), night.transcript).toBe(true)
+  })
+})

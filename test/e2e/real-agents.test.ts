@@ -1,0 +1,70 @@
+// @module-tag extended
+// Agents of real Mesos, whose tasks are processes: drained, rebooted, and lost for good.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { type Lab, labUnavailable, labUp } from '../lab/lab.ts'
+import { realMesosMissing } from '../lab/real-mesos/install.ts'
+import { unless } from '../utils/needs.ts'
+import { agentsOf, onNode, taskProcessesOn } from './lab-cluster.ts'
+import { type Operator, operatorOf, untilWell } from './operator.ts'
+
+const soon = { timeout: 90_000, interval: 1000 }
+
+describe('with real Mesos', unless(labUnavailable({ s3: false }) ?? realMesosMissing()), () => {
+  let folder = ''
+  let lab: Lab
+  let operator: Operator
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'dcosctl-real-agents-'))
+    lab = await labUp({ dir: join(folder, 'lab'), masters: 1, agents: 2, s3: false, mesos: 'real' })
+    operator = operatorOf(lab)
+    await untilWell(operator)
+  })
+  afterAll(async () => {
+    await operator?.close()
+    await lab?.down()
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  const tasksPerAgent = () => Promise.all(agentsOf(lab).map(async agent => (await taskProcessesOn(lab, agent)).length))
+  async function change(...args: readonly string[]): Promise<void> {
+    const { exit, stderr } = await operator.dcosctl([...args, '--confirm', 'lab'])
+    expect(exit, stderr).toBe(0)
+  }
+
+  test('the lab refuses a fault that would have no effect', async () => {
+    await expect(lab.fault('tasks-do-not-end', 'm1')).rejects.toThrow('needs the simulated Mesos')
+  })
+
+  test('a drain moves all tasks to the other agent, and back', async () => {
+    await change('node', 'drain', 'a1')
+    await expect.poll(tasksPerAgent, soon).toEqual([0, 4])
+
+    await change('node', 'activate', 'a1')
+    await change('node', 'drain', 'a2')
+    await expect.poll(tasksPerAgent, soon).toEqual([4, 0])
+  })
+
+  test('tasks start again after a reboot', async () => {
+    await lab.node('a1').reboot()
+
+    await expect.poll(tasksPerAgent, soon).toEqual([4, 0])
+    await untilWell(operator)
+  })
+
+  test('an agent that is lost for good is forgotten, and its tasks run elsewhere', async () => {
+    await change('node', 'activate', 'a2')
+    const id = (await onNode(lab, 'a1', 'basename $(readlink /var/lib/mesos/slave/meta/slaves/latest)')).trim()
+    const status = async () => (await operator.dcosctl(['status'])).stdout
+    await lab.node('a1').powerCut()
+    await expect.poll(status, soon).toContain('unreachable')
+
+    await change('agent', 'forget', id, '--accept', 'agent-may-return', '--reason', 'a test')
+
+    expect(await status()).not.toContain('unreachable')
+    await expect.poll(() => taskProcessesOn(lab, 'a2'), soon).toHaveLength(4)
+  })
+})

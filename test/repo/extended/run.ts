@@ -1,0 +1,73 @@
+// `npm run test:extended`: runs the files tagged `extended` that have not passed on this code yet.
+// Usage: node test/repo/extended/run.ts [--jobs 2] [--status] [PART-OF-A-PATH…]
+import { execFileSync, spawn } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import { closeSync, globSync, lstatSync, openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { repository } from '../../lab/paths.ts'
+import { labUnavailable } from '../../lab/requirements.ts'
+import { findPendingFiles, formatResult, type OutputPaths, runSuite, summarizeSuite } from './suite.ts'
+
+const read = (file: string) => readFileSync(join(repository, file), 'utf8')
+const git = (...args: readonly string[]) =>
+  execFileSync('git', args, { cwd: repository, encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY })
+
+/** The commit, and a hash of uncommitted changes: a result says nothing about code that was edited since. */
+function identifyCode(): string {
+  const commit = git('rev-parse', '--short=12', 'HEAD').trim()
+  const untracked = git('ls-files', '--others', '--exclude-standard', '-z')
+    .split('\0')
+    .filter(file => file !== '' && lstatSync(join(repository, file)).isFile())
+  const changes = git('diff', '--binary', 'HEAD') + untracked.map(file => `${file}\n${read(file)}`).join('')
+  return changes === '' ? commit : `${commit}-${createHash('sha256').update(changes).digest('hex').slice(0, 8)}`
+}
+
+async function runFile(file: string, { report, log }: OutputPaths): Promise<boolean> {
+  const vitest = join(repository, 'node_modules/vitest/vitest.mjs')
+  const args = [
+    vitest,
+    'run',
+    join(repository, file),
+    '--no-color',
+    '--reporter=verbose',
+    '--reporter=json',
+    `--outputFile=${report}`,
+  ]
+  const output = openSync(log, 'w')
+  const child = spawn(process.execPath, args, { cwd: repository, stdio: ['ignore', output, output] })
+  closeSync(output)
+  const [exitCode] = await once(child, 'close')
+  return exitCode === 0
+}
+
+function exitWithUsageError(message: string): never {
+  console.error(message)
+  process.exit(2)
+}
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { jobs: { type: 'string', default: '2' }, status: { type: 'boolean', default: false } },
+})
+if (!/^[1-9]\d*$/.test(values.jobs)) exitWithUsageError(`--jobs must be a number from 1 on, not "${values.jobs}".`)
+
+const tagged = globSync('test/**/*.test.ts', { cwd: repository })
+  .filter(file => /^\/\/ @module-tag extended$/m.test(read(file)))
+  .toSorted()
+const unknown = positionals.find(part => !tagged.some(file => file.includes(part)))
+if (unknown !== undefined) exitWithUsageError(`No file of the extended suite has "${unknown}" in its path.`)
+
+const files = tagged.filter(file => positionals.length === 0 || positionals.some(part => file.includes(part)))
+const suite = { files, folder: join(repository, '.extended', identifyCode()) }
+
+if (values.status) {
+  for (const file of files) console.log(formatResult(suite.folder, file))
+  process.exitCode = findPendingFiles(suite).length === 0 ? 0 : 1
+} else {
+  await runSuite(suite, { jobs: Number(values.jobs), runFile, print: console.log })
+  const { lines, good } = summarizeSuite(suite, labUnavailable() === undefined)
+  console.log(lines.join('\n'))
+  process.exitCode = good ? 0 : 1
+}

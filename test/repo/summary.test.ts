@@ -1,0 +1,80 @@
+// The last lines of bin/test say what was skipped and why, and no failure gets lost in them.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { optional } from '../utils/needs.ts'
+import { scratch } from '../utils/scratch.ts'
+import { summaryOf } from './summary.ts'
+
+const one = (fullName: string, status: string, skipped?: string) => ({
+  fullName,
+  status,
+  meta: skipped === undefined ? {} : { skipped },
+})
+
+function reportOf(tests: readonly object[], { file = 'passed', success = true } = {}): string {
+  const path = join(scratch(), 'report.json')
+  const testResults = [{ name: 'some.test.ts', status: file, assertionResults: tests }]
+  writeFileSync(path, JSON.stringify({ success, testResults }))
+  return path
+}
+
+const lab = 'the full lab needs root'
+
+test('skipped tests are counted by reason, above the last line', () => {
+  const paths = [
+    reportOf([one('a', 'passed'), one('b', 'skipped', lab), one('c', 'skipped', 'not installed: age')]),
+    reportOf([one('d', 'skipped', lab)]),
+  ]
+
+  expect(summaryOf(paths, { runsEverything: false })).toEqual({
+    good: true,
+    lines: [`skipped 2: ${lab}`, 'skipped 1: not installed: age', '1 passed, 0 failed, 3 skipped'],
+  })
+})
+
+test('a test of an optional program may be skipped, except in CI', () => {
+  const paths = [reportOf([one('a', 'passed'), one('b', 'skipped', optional('Mesos'))])]
+
+  expect(summaryOf(paths, { runsEverything: true }).good).toBe(true)
+  expect(summaryOf(paths, { runsEverything: true, withOptional: true }).good).toBe(false)
+})
+
+test('where everything can run, a skipped test is a failure', () => {
+  const paths = [reportOf([one('a', 'passed'), one('b', 'skipped', lab)])]
+
+  expect(summaryOf(paths, { runsEverything: true })).toMatchObject({
+    good: false,
+    lines: [
+      'failed: skipped, although this machine can run it: b',
+      `skipped 1: ${lab}`,
+      '1 passed, 1 failed, 1 skipped',
+    ],
+  })
+})
+
+test('tests of the extended suite are not counted as skipped', () => {
+  const paths = [reportOf([one('a', 'passed'), { ...one('b', 'skipped'), tags: ['extended', 'slow'] }])]
+
+  expect(summaryOf(paths, { runsEverything: true })).toEqual({
+    good: true,
+    lines: ['1 more run with: npm run test:extended, test:endurance', '1 passed, 0 failed, 0 skipped'],
+  })
+})
+
+test('a file that does not load, a run that breaks, and a report that was never written are failures', () => {
+  const paths = [
+    reportOf([one('a', 'passed'), one('b', 'failed')], { file: 'failed', success: false }),
+    reportOf([], { file: 'failed', success: false }),
+    reportOf([], { success: false }),
+    '/nowhere/unit.json',
+  ]
+
+  expect(summaryOf(paths, { runsEverything: true }).lines).toEqual([
+    'failed: no report was written: /nowhere/unit.json',
+    'failed: b',
+    'failed: some.test.ts',
+    'failed: the test run itself: see its output above',
+    '1 passed, 4 failed, 0 skipped',
+  ])
+})

@@ -1,0 +1,61 @@
+// Between a plan and its run stand your confirmation and the lock. Each run leaves a journal, which shows what began.
+import { readdirSync } from 'node:fs'
+import { Config } from '@oclif/core'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { BaseCommand } from '../../../src/cli/base-command.ts'
+import { Unreachable } from '../../../src/clients/ssh/errors.ts'
+import type { PlanLock } from '../../../src/plan/types.ts'
+import { type PlanRunFlags, showOrRun } from '../../../src/runs/plan-and-run.ts'
+import { planFor } from '../../unit/runs/killed/world.ts'
+import { fakeWorld } from '../../utils/fake-world.ts'
+import { scratch } from '../../utils/scratch.ts'
+
+class SilentCommand extends BaseCommand {
+  async run(): Promise<void> {}
+  override answer(): void {}
+}
+
+let stateHome = ''
+beforeEach(() => {
+  stateHome = scratch()
+  vi.stubEnv('XDG_STATE_HOME', stateHome)
+})
+afterEach(() => void vi.unstubAllEnvs())
+
+const countJournals = (): number =>
+  readdirSync(stateHome, { recursive: true, encoding: 'utf8' }).filter(path => path.endsWith('journal.jsonl')).length
+
+/** No master answers, so no lock can be taken. */
+function start(flags: Partial<PlanRunFlags>, lock: PlanLock = 'none') {
+  const { world } = fakeWorld({ agents: 0 })
+  world.hosts.host = name => Promise.reject(new Unreachable(name, { what: `${name} can't be reached` }))
+  const command = new SilentCommand([], new Config({ root: stateHome }))
+  return showOrRun(command, world, planFor(world, { lock, onFailure: 'pause' }), { plan: false, quiet: true, ...flags })
+}
+
+test("a run starts once --confirm has the cluster's name", async () => {
+  await start({ confirm: 'orchard' })
+
+  expect(countJournals()).toBe(1)
+})
+
+test.each([
+  ['without --confirm and without a terminal', undefined, 'this needs your confirmation'],
+  ['if --confirm names another cluster', 'staging', '--confirm names staging, but this cluster is orchard'],
+])('no run starts %s', async (_, confirm, message) => {
+  await expect(start({ confirm })).rejects.toMatchObject({ code: 'REFUSED', message: expect.stringContaining(message) })
+
+  expect(countJournals()).toBe(0)
+})
+
+test('--plan starts no run and writes nothing, even with --confirm', async () => {
+  await start({ plan: true, confirm: 'orchard' })
+
+  expect(readdirSync(stateHome)).toEqual([])
+})
+
+test.each<PlanLock>(['changing', 'changing-without-zookeeper'])('no run starts without its lock "%s"', async lock => {
+  await expect(start({ confirm: 'orchard' }, lock)).rejects.toThrow("m1 can't be reached")
+
+  expect(countJournals()).toBe(0)
+})

@@ -1,0 +1,282 @@
+// Random histories of nights, upgrades, damage, wrong clocks, outages, copies and prunes, in two simulated stores.
+// More of them:  HISTORIES=20000 npx vitest run test/simulation/backups/histories.test.ts
+// @module-tag slow
+// @module-tag long
+import { afterEach, expect, test, vi } from 'vitest'
+import { copyMissing } from '../../../src/backup/copy/copy.ts'
+import { backupList } from '../../../src/backup/copy/list.ts'
+import { showBackup } from '../../../src/backup/read/show.ts'
+import { verifyBackups } from '../../../src/backup/verify/verify-backups.ts'
+import type { DcosctlError } from '../../../src/base/errors.ts'
+import { inStore } from '../../../src/cluster/context/stores.ts'
+import type { World } from '../../../src/cluster/context/world.ts'
+import { backupStatus } from '../../../src/health/backup-status.ts'
+import { backupChecks } from '../../../src/health/checks/backups.ts'
+import { observe } from '../../../src/health/observed.ts'
+import { requireRestorable } from '../../../src/operations/restore/bad-backup.ts'
+import type { Manifest } from '../../../src/store/manifest.ts'
+import { StoreError } from '../../../src/store/store.ts'
+import { fakeWorld } from '../../utils/fake-world.ts'
+import fc from '../../utils/fast-check.ts'
+import { type MemoryStore, memoryStore } from './memory-store.ts'
+import { backupsIn, dayMs, type Night, pruneOnce, startFakeClock, writeNight } from './nightly-store.ts'
+import { heldBy, readTruth } from './oracle.ts'
+
+const opened = vi.hoisted(() => new Map<string, unknown>())
+vi.mock('../../../src/backup/read/versions-of-masters.ts', () => ({ versionsOfMasters: async () => [] }))
+vi.mock('../../../src/cluster/discovery/dcos-versions.ts', () => ({ versionsNow: async () => [] }))
+vi.mock('../../../src/cluster/context/open-store.ts', async original => ({
+  ...(await original<object>()),
+  openStore: async ({ store }: { store: { directory: string } }) => opened.get(store.directory),
+}))
+afterEach(() => void vi.useRealTimers())
+
+const names = ['main', 'offsite'] as const
+type StoreName = (typeof names)[number]
+
+const seldom = <T>(usual: T, ...others: T[]) =>
+  fc.oneof({ weight: 7, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: fc.constantFrom(...others) })
+const store = fc.constantFrom(...names)
+const is = <K extends string>(kind: K) => fc.constant(kind)
+const offMs = seldom(0, -30 * dayMs, -3_600_000, 3_600_000, 30 * dayMs)
+
+const night = fc.record({
+  is: is('night'),
+  way: seldom<'files' | 'api' | 'stopped'>('files', 'api', 'api', 'stopped'),
+  lacks: seldom<string[]>([], ['marathon-groups'], ['iam-database'], ['marathon-groups', 'iam-database']),
+  noMajority: seldom(false, true),
+  offMs,
+  wrongClock: fc.constantFrom('host', 'store', 'both'),
+})
+const damage = fc.record({
+  is: fc.constantFrom('lose', 'cut', 'flip'),
+  store,
+  fromNewest: fc.nat(2),
+  object: fc.constantFrom('zookeeper/', 'zookeeper/', 'replicated-log/', 'marathon/', 'iam/'),
+})
+const event = fc.oneof(
+  { weight: 9, arbitrary: night },
+  { weight: 3, arbitrary: damage },
+  { weight: 2, arbitrary: fc.record({ is: is('upgrade-one-master'), isMarked: fc.boolean() }) },
+  { weight: 2, arbitrary: fc.record({ is: is('prune'), store, offMs }) },
+  fc.record({ is: is('lose-or-deploy-apps') }),
+  fc.record({ is: is('wait'), days: fc.constantFrom(10, 40) }),
+  fc.record({ is: is('go-or-come'), store }),
+  fc.record({ is: is('copy'), store }),
+  fc.record({ is: is('verify'), store, fromNewest: fc.nat(2) }),
+)
+type Event = typeof event extends fc.Arbitrary<infer E> ? E : never
+
+const history = fc.record({
+  keep: fc.constantFrom({ last: 1 }, { last: 2 }, { last: 1, daily: 2 }, { weekly: 1, monthly: 2 }),
+  events: fc.array(event, { minLength: 3, maxLength: 18, size: 'max' }),
+  looksAt: store,
+})
+
+/** What has happened, by a clock that is right. */
+function startModel(keep: object) {
+  startFakeClock()
+  const stores = { main: memoryStore('/main'), offsite: memoryStore('/offsite') }
+  for (const name of names) opened.set(`/${name}`, stores[name])
+  const file = { retention: { keep }, store: { directory: '/main' }, copies: { offsite: { directory: '/offsite' } } }
+  const { world } = fakeWorld({ store: stores.main, file: { ...file, encryption: 'none' }, agents: 0 })
+  return {
+    stores,
+    worldOf: (name: StoreName): World => ({ ...inStore(world, name) }),
+    cluster: world.file.cluster,
+    /** Oldest first. */
+    taken: [] as string[],
+    versions: [1, 1],
+    apps: 10,
+    wereClocksRight: true,
+    upgrades: [] as { version: string; settledMs?: number }[],
+    /** `STORE BACKUP OBJECT`, if a verification has seen that it is damaged. */
+    shown: new Set<string>(),
+  }
+}
+type Model = ReturnType<typeof startModel>
+
+function take(model: Model, more: Night): void {
+  vi.setSystemTime(Date.now() + dayMs)
+  const versions = model.versions.map(minor => `2.${minor}.0`)
+  const up = Object.values(model.stores).filter(({ isDown }) => !isDown)
+  model.taken.push(writeNight(up, model.cluster, model.taken.length + 1, { ...more, versions, apps: model.apps }))
+  if (versions[0] === versions[1])
+    for (const upgrade of model.upgrades) if (upgrade.version !== versions[0]) upgrade.settledMs ??= Date.now()
+}
+
+const nthNewest = (model: Model, store: MemoryStore, fromNewest: number): string | undefined =>
+  model.taken.filter(backup => backupsIn(store).includes(backup)).at(-1 - fromNewest)
+
+async function play(model: Model, event: Event): Promise<void> {
+  switch (event.is) {
+    case 'night': {
+      const { offMs, wrongClock, ...more } = event
+      model.wereClocksRight &&= offMs === 0
+      return take(model, {
+        ...more,
+        hostOffMs: wrongClock === 'store' ? 0 : offMs,
+        storeOffMs: wrongClock === 'host' ? 0 : offMs,
+      })
+    }
+    case 'upgrade-one-master': {
+      const [first = 0, second = 0] = model.versions
+      if (first === second) take(model, { isOfUpgrade: event.isMarked })
+      if (first === second) model.upgrades.push({ version: `2.${first}.0` })
+      model.versions = first === second ? [first + 1, second] : [first, first]
+      return
+    }
+    case 'lose-or-deploy-apps':
+      model.apps = 11 - model.apps
+      return
+    case 'wait':
+      return void vi.setSystemTime(Date.now() + event.days * dayMs)
+    case 'go-or-come':
+      model.stores[event.store].isDown = !model.stores[event.store].isDown
+      return
+    case 'prune':
+      return prune(model, event.store, event.offMs)
+    case 'copy':
+      return copy(model, event.store)
+    case 'verify':
+      return verify(model, event.store, event.fromNewest)
+    default: {
+      const store = model.stores[event.store]
+      const prefix = `orchard/${nthNewest(model, store, event.fromNewest)}/${event.object}`
+      for (const key of [...store.objects.keys()].filter(one => one.startsWith(prefix)))
+        event.is === 'lose' ? store.objects.delete(key) : store[event.is](key)
+    }
+  }
+}
+
+async function prune(model: Model, name: StoreName, offMs: number): Promise<void> {
+  const store = model.stores[name]
+  const before = readTruth(store)
+  const nowMs = Date.now()
+  vi.setSystemTime(nowMs + offMs)
+  store.offMs = -offMs
+  const pruning = pruneOnce(model.worldOf(name))
+  await (store.isDown ? expect(pruning).rejects.toBeInstanceOf(StoreError) : pruning)
+  vi.setSystemTime(nowMs)
+  store.offMs = 0
+  const after = readTruth(store)
+
+  expect(heldBy(after), 'the kinds of data after a prune').toEqual(heldBy(before))
+  const newest = model.taken.findLast(backup => before.some(one => one.backup === backup && one.isIntact))
+  if (newest) expect(backupsIn(store), 'the intact backup that was taken last').toContain(newest)
+  const restores = (truths: typeof before, version: string) => truths.some(one => one.restoresVersion === version)
+  for (const { version, settledMs = nowMs } of model.wereClocksRight ? model.upgrades : [])
+    if (nowMs - settledMs < 30 * dayMs && restores(before, version))
+      expect(restores(after, version), `the way back to ${version}`).toBe(true)
+}
+
+async function copy(model: Model, from: StoreName): Promise<void> {
+  if (names.some(name => model.stores[name].isDown)) return
+  const to = from === 'main' ? 'offsite' : 'main'
+  const copied = async () => {
+    const { json } = await copyMissing(model.worldOf('main'), { from, plan: false, quiet: true })
+    return json.backups.flatMap(one => (one.status === 'copied' && one.to === to ? (one.backup ?? []) : []))
+  }
+  const first = await copied()
+  for (const { backup, isIntact } of readTruth(model.stores[to]))
+    if (first.includes(backup)) expect(isIntact, `the copy of ${backup}`).toBe(true)
+  const isAllWell =
+    model.wereClocksRight && names.every(name => readTruth(model.stores[name]).every(one => one.isIntact))
+  if (!isAllWell) return
+  await prune(model, to, 0)
+  expect(backupsIn(model.stores[to]), 'what prune keeps of what was copied').toEqual(expect.arrayContaining(first))
+  expect(await copied(), 'what is copied after a prune').toEqual([])
+}
+
+async function verify(model: Model, name: StoreName, fromNewest: number): Promise<void> {
+  const store = model.stores[name]
+  const truth = readTruth(store).find(({ backup }) => backup === nthNewest(model, store, fromNewest))
+  if (!truth || store.isDown) return
+  const flags = { level: 'stored', open: false, drill: false, all: false, record: true } as const
+  const asked = { ...flags, drillOn: undefined, zookeeperHome: undefined }
+  const { json, ending } = await verifyBackups(model.worldOf(name), truth.backup, asked)
+
+  for (const object of truth.wrong) model.shown.add(`${name} ${truth.backup} ${object}`)
+  expect(ending === undefined, 'whether verify passes').toBe(truth.isIntact)
+  expectNoFalsePromise(model, name, truth.backup, 'restores' in json ? json.restores : [])
+}
+
+function expectNoFalsePromise(
+  model: Model,
+  name: StoreName,
+  backup: string,
+  restores: readonly { what: string; can: string }[],
+): void {
+  const truth = readTruth(model.stores[name]).find(one => one.backup === backup)
+  const isKnown = (object: string) =>
+    truth?.wrongInListing.includes(object) || model.shown.has(`${name} ${backup} ${object}`)
+  const promised = restores.filter(({ can }) => can === 'yes' || can === 'depends')
+  for (const { what } of promised) {
+    expect(truth?.reads[what]?.length, `${backup} has something for ${what}`).toBeGreaterThan(0)
+    expect(truth?.reads[what]?.filter(isKnown), `known damage, though ${backup} restores ${what}`).toEqual([])
+  }
+}
+
+async function expectAgreement(model: Model, name: StoreName): Promise<void> {
+  const truths = readTruth(model.stores[name])
+  if (truths.length === 0) return
+  const inThatStore = model.worldOf(name)
+  const world = { ...inThatStore, file: { ...inThatStore.file, copies: undefined }, copy: undefined }
+  const { restorable, damaged, whole } = (await backupList(world, undefined)).json
+  const shown = (await showBackup(world, 'latest')).json
+  const status = await backupStatus(world, Promise.resolve([]))
+  const seen = observe(world, new AbortController().signal, { past: [], period: 0 })
+  const check = (id: string) => backupChecks.find(one => one.id === id)?.ask(seen, 1e6)
+
+  for (const { backup, restores } of restorable) expectNoFalsePromise(model, name, backup, restores)
+  const isDamaged = (backup: string) => damaged.some(one => one.backup === backup)
+  for (const { backup, wrongInListing, isIntact } of truths) {
+    if (wrongInListing.length > 0) expect(isDamaged(backup), `list calls ${backup} damaged`).toBe(true)
+    if (isIntact) expect(isDamaged(backup), `list calls ${backup} damaged`).toBe(false)
+  }
+  const order = restorable.map(({ backup }) => backup)
+  if (model.wereClocksRight) expect(order).toEqual(model.taken.filter(backup => order.includes(backup)))
+  expect({ backup: shown.backup, restores: shown.restores }).toEqual({
+    backup: order.at(-1),
+    restores: restorable.at(-1)?.restores,
+  })
+  const newestGood = restorable.findLast(({ isGood }) => isGood)?.backup
+  expect(status.newest?.backup, 'the newest good one of status').toBe(newestGood)
+  expect((await check('backup-fresh'))?.saw).toContain(newestGood ?? 'no backup')
+  const newer = order.slice(order.indexOf(newestGood ?? '') + 1)
+  expect((await check('backup-intact'))?.well, 'backup-intact').toBe(!newer.some(isDamaged))
+  for (const manifest of whole.slice(-2)) await expectHonestRestore(model, name, world, manifest)
+}
+
+/** Its first look, before it reads any object: it refuses what the listing shows to be lost, and suggests nothing like it. */
+async function expectHonestRestore(model: Model, name: StoreName, world: World, manifest: Manifest): Promise<void> {
+  const { backup } = manifest
+  const asked = { command: 'restore', backup, only: 'zookeeper', how: 'merge' } as const
+  const refusal = await requireRestorable(
+    world,
+    { ...asked, at: null, into: null, node: null, identity: null },
+    manifest,
+  ).then(
+    () => undefined,
+    (error: DcosctlError) => error,
+  )
+
+  const truth = readTruth(model.stores[name]).find(one => one.backup === backup)
+  const isLost = truth?.reads.zookeeper?.some(object => truth.wrongInListing.includes(object))
+  expect(refusal?.code, `restore of ${backup}`).toBe(isLost ? 'REFUSED' : undefined)
+  for (const [, suggested = ''] of refusal?.next.join('\n').matchAll(/dcosctl restore (\S+)/g) ?? [])
+    expectNoFalsePromise(model, name, suggested, [{ what: 'zookeeper', can: 'yes' }])
+}
+
+test('no prune loses a kind of data, no command promises what is known to be lost, and all agree', async () => {
+  await fc.assert(
+    fc.asyncProperty(history, async ({ keep, events, looksAt }) => {
+      const model = startModel(keep)
+      for (const one of events) await play(model, one)
+      for (const name of names) model.stores[name].isDown = false
+      await expectAgreement(model, looksAt)
+      await prune(model, looksAt, 0)
+    }),
+    { numRuns: Number(process.env.HISTORIES ?? 200) },
+  )
+})

@@ -1,0 +1,76 @@
+// Opens the simulated cluster for one command of dcosctl. Every question takes time, and its answer may be lost.
+import { refused } from '../../../src/base/errors.ts'
+import { SshConnectionLost, Unreachable } from '../../../src/clients/ssh/errors.ts'
+import type { Host } from '../../../src/clients/ssh/host.ts'
+import { followScript } from '../../../src/clients/ssh/step-scripts.ts'
+import type { Node, World } from '../../../src/cluster/context/world.ts'
+import { startServices } from '../../../src/cluster/dcos/interrupted-swap.ts'
+import { emptyStore } from './fake-backup.ts'
+import type { Machine } from './machine.ts'
+import type { Simulation } from './simulation.ts'
+import { sleep } from './virtual-time.ts'
+
+const connectTimeoutMs = 10_000
+/** How long a node waits for news of a step. */
+const followSeconds = 10
+
+export function connect(simulation: Simulation): World {
+  const { cluster, file } = simulation
+  const nodes = new Map<string, Node>(
+    file.masters.map(({ name, address }) => [name, { name, address, role: 'master' }]),
+  )
+  return {
+    ...cluster.fake.world,
+    file: structuredClone(file),
+    nodes,
+    plannedNames: new Map(),
+    hosts: {
+      async host(name) {
+        const machine = cluster.at(nodes.get(name)?.address)
+        if (!machine) throw refused(`There is no node ${name} in ${file.cluster.name}.`)
+        return hostOf(simulation, machine, name)
+      },
+      close: async () => {},
+    },
+    addAgents(agents) {
+      for (const { name, address } of agents) if (!nodes.has(name)) nodes.set(name, { name, address, role: 'agent' })
+    },
+    store: async () => emptyStore,
+  }
+}
+
+function hostOf(simulation: Simulation, machine: Machine, name: string): Host {
+  const { host, steps } = machine.node
+  const { network } = simulation
+
+  async function send<T>(ask: () => Promise<T>): Promise<T> {
+    await sleep(network.between(5, 100))
+    if (machine.power === 'on' && !machine.isCutOff) return ask()
+    await sleep(connectTimeoutMs)
+    throw new Unreachable(name, { what: `${name} can't be reached: no answer` })
+  }
+
+  async function waitForNews([folder = '', , offset]: readonly string[], signal?: AbortSignal): Promise<void> {
+    const step = steps.begun.get(folder)
+    if (step?.state === 'running' && step.output.length <= Number(offset))
+      await sleep(followSeconds * 1000, undefined, { signal })
+  }
+
+  return {
+    ...host,
+    name,
+    connect: (...args) => send(() => host.connect(...args)),
+    http: request => send(() => host.http(request)),
+    async run(script, options) {
+      if (script === followScript) await waitForNews(options.args ?? [], options.signal)
+      const result = await send(async () => {
+        if (script === startServices) machine.startServices()
+        return host.run(script, options)
+      })
+      await sleep(network.between(5, 100))
+      if (simulation.hasFaults && network.chance(0.003))
+        throw new SshConnectionLost(name, { what: `the connection to ${name} was lost` })
+      return result
+    },
+  }
+}

@@ -1,0 +1,47 @@
+// Stands in for src/cluster/lock/ where runs start and resume, and in `status`. An unfinished run holds the lock, which needs ZooKeeper's quorum.
+import { refused } from '../../../src/base/errors.ts'
+import type { World } from '../../../src/cluster/context/world.ts'
+import type { AcquiredLock } from '../../../src/cluster/lock/acquire.ts'
+import type { LockHeld } from '../../../src/cluster/lock/held.ts'
+import { findUnfinishedRun } from './journals.ts'
+import { sleep } from './virtual-time.ts'
+
+export { lockOnDisks, noLock } from '../../../src/cluster/lock/acquire.ts'
+export { lockBoth, lockBothAgain } from '../../../src/cluster/lock/both.ts'
+export { sayLock, sayWork } from '../../../src/cluster/lock/held.ts'
+export { readLockAtOnce } from '../../../src/cluster/lock/session.ts'
+
+export const lockService = { hasQuorum: (): boolean => true, lastToken: 0 }
+
+async function askZookeeper(): Promise<void> {
+  await sleep(50)
+  if (!lockService.hasQuorum()) throw refused('ZooKeeper has no quorum.', 'find out more:  dcosctl status')
+}
+
+export async function openLockSession() {
+  await askZookeeper()
+  return { close: async () => {}, detach: () => {} }
+}
+
+export const lockForReading = async (): Promise<AcquiredLock> => ({
+  hold: { token: ++lockService.lastToken, lost: new AbortController().signal, assertHeld: askZookeeper },
+  release: async () => {},
+})
+
+export async function lockForChanges({ file }: World): Promise<AcquiredLock> {
+  const holder = await findUnfinishedRun(file.cluster.name)
+  if (holder) throw refused(`Run ${holder.run} holds the lock.`, 'continue it:  dcosctl run resume')
+  return lockForReading()
+}
+
+export async function lockHeld({ file }: World): Promise<LockHeld | undefined> {
+  await askZookeeper()
+  const holder = await findUnfinishedRun(file.cluster.name)
+  const who = holder?.drivers[0]
+  if (!holder || !who) return undefined
+  const { run, plan } = holder
+  const claim = { cluster: file.cluster.id, run, runbook: plan.runbook, who, since: new Date().toISOString() }
+  return { ...claim, state: 'paused', driver: undefined, where: 'ZooKeeper' }
+}
+
+export const again = { resume: { open: openLockSession, take: lockForReading } }

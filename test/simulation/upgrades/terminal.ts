@@ -1,0 +1,97 @@
+// Runs one process of dcosctl to its end, or until the operator ends it, and returns what the operator sees.
+import { DcosctlError, Failed } from '../../../src/base/errors.ts'
+import { type Answer, dcosctl } from './commands.ts'
+import { connect } from './connect.ts'
+import { checkDropped, checkEnd } from './invariants.ts'
+import { findUnfinishedRun, stateOf } from './journals.ts'
+import type { Simulation } from './simulation.ts'
+import { disk } from './virtual-disk.ts'
+import { advanceUntil, after, dropTimersOfDcosctl } from './virtual-time.ts'
+
+export interface Screen {
+  readonly exit: number | 'killed'
+  readonly text: string
+  /** The points under "Try this". */
+  readonly next: readonly string[]
+}
+
+export interface Interruption {
+  /** So long after so many writes of this event to the journal; an empty one stands for any. */
+  readonly event: string
+  readonly afterWrites: number
+  readonly afterSeconds: number
+  readonly how: 'kill' | 'Ctrl-C' | 'Ctrl-C twice'
+}
+
+/** No command takes so long, unless it waits for ever. */
+const maxSeconds = 6 * 3600
+
+export async function type(simulation: Simulation, line: string, interruption?: Interruption): Promise<Screen> {
+  const { trace } = simulation
+  trace.log(`$ dcosctl ${line}`)
+  trace.reached.add(line.split(' ', line.startsWith('upgrade') ? 1 : 2).join(' '))
+  let screen: Screen | undefined
+  let answer: Answer | undefined
+  const kill = () => {
+    screen ??= { exit: 'killed', text: '', next: [] }
+  }
+  const cancelLimit = after(maxSeconds, () => {
+    trace.violate('the advice finishes the run', `dcosctl ${line} never ends`)
+    kill()
+  })
+  let writes = 0
+  let cancelInterruption = (): void => {}
+  disk.onAppend = records => {
+    if (!interruption || !records.includes(interruption.event) || ++writes !== interruption.afterWrites) return
+    cancelInterruption = after(interruption.afterSeconds, () => {
+      trace.note('operator', interruption.how)
+      if (interruption.how === 'kill' || !process.emit('SIGINT')) kill()
+      else if (interruption.how === 'Ctrl-C twice') process.emit('SIGINT')
+    })
+  }
+  dcosctl(connect(simulation), line).then(
+    got => {
+      answer = got
+      screen = screenOf(got)
+    },
+    (error: unknown) => {
+      if (!(error instanceof DcosctlError || error instanceof Failed || error instanceof AggregateError))
+        trace.violate('no internal error', error instanceof Error ? `${error.stack}` : String(error))
+      screen = error instanceof DcosctlError ? screenOfError(error) : { exit: 1, text: String(error), next: [] }
+    },
+  )
+  await advanceUntil(() => screen !== undefined)
+  cancelLimit()
+  cancelInterruption()
+  dropTimersOfDcosctl()
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'exit']) process.removeAllListeners(signal)
+
+  const { exit, text, next } = screen as Screen
+  trace.reached.add(`exit ${exit}`)
+  trace.log([`exit ${exit}: ${text}`, ...next].join('\n              - '))
+  if (answer?.report || exit === 'killed') await judge(simulation, answer?.report?.json)
+  return screen as Screen
+}
+
+const screenOfError = ({ exitCode, message, next }: DcosctlError): Screen => ({ exit: exitCode, text: message, next })
+
+function screenOf({ report, next = [] }: Answer): Screen {
+  if (!report) return { exit: 0, text: '', next }
+  if (report.ending) return screenOfError(report.ending)
+  const [text = '', advice = ''] = (report.text ?? '').split('Try this:')
+  const points = advice.split(/\n\s*- /).slice(1)
+  return { exit: 0, text: text.trim(), next: points.map(point => point.replaceAll(/\s*\\?\n\s*/g, '  ')) }
+}
+
+async function judge(simulation: Simulation, ending: NonNullable<Answer['report']>['json'] | undefined): Promise<void> {
+  const { name } = simulation.file.cluster
+  const state = await (ending ? stateOf(name, ending.run) : findUnfinishedRun(name))
+  if (!state) return
+  checkDropped(simulation, state)
+  if (ending?.status !== 'finished') return
+  const named = (ending.behind ?? []).flatMap(
+    ({ node, lostId }) =>
+      simulation.cluster.agents.find(agent => agent.node.idOnDisk === lostId) ?? simulation.machineNamed(node) ?? [],
+  )
+  checkEnd(simulation, state, named)
+}

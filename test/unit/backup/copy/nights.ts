@@ -1,0 +1,121 @@
+// A control host with directories as stores. Its nights are real, but for the run: that only writes a small backup.
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { stringify } from 'yaml'
+import { backup } from '../../../../runbooks/backup.ts'
+import { backupsInStore } from '../../../../src/backup/copy/copy.ts'
+import { recordWritten } from '../../../../src/backup/copy/lost.ts'
+import { because, DcosctlError } from '../../../../src/base/errors.ts'
+import { clusterFileSchema } from '../../../../src/cluster/config/schema.ts'
+import { openWorld } from '../../../../src/cluster/context/open.ts'
+import type { World } from '../../../../src/cluster/context/world.ts'
+import { initialState } from '../../../../src/engine/state.ts'
+import { inFirstWorkingStore } from '../../../../src/runs/backup/fail-over.ts'
+import { withNotifications } from '../../../../src/runs/backup/watch.ts'
+import type { RunResult } from '../../../../src/runs/drive.ts'
+import type { Store } from '../../../../src/store/store.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { hasKeyAlready } from '../../../utils/signing.ts'
+import { factsOf } from '../../runbooks/facts.ts'
+import { backupAt, takeBackupAt } from '../../store/history.ts'
+
+const cluster = { name: 'lab', id: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0' }
+export const nameOn = (day: number): string => backupAt(`2026-11-${day}T02`)
+
+async function take(world: World, day: number): Promise<RunResult> {
+  const [run, store] = [nameOn(day), await world.store()]
+  const options = { store: store.where, encryption: 'none', way: 'files' } as const
+  const plan = backup(factsOf({ masters: 1, agents: 0 }), options, { within: 1, every: 1, steady: 0 })
+  const state = initialState({ event: 'run-started', run, plan, by: { user: 'ana', host: 'desk', pid: 1, token: 1 } })
+  try {
+    const finished = new Date(`2026-11-${day}T02:00:00Z`)
+    await takeBackupAt(store, cluster, `2026-11-${day}T02`, { finished, apps: [{ id: `/day${day}`, cmd: 'true' }] })
+    await recordWritten(world, run)
+    return { run, state, outcome: { run: 'finished' } }
+  } catch (error) {
+    return {
+      run,
+      state,
+      outcome: { run: 'failed', stop: { part: 'backup/take', why: 'step', reason: because(error) } },
+    }
+  }
+}
+
+export function site({ hasCopy = true, more = {} } = {}) {
+  const folder = scratch()
+  const [main, offsite] = [join(folder, 'main'), join(folder, 'offsite')]
+  for (const path of [main, offsite]) mkdirSync(path)
+  const settings = {
+    cluster,
+    masters: [{ name: 'm1', address: '127.0.0.1', port: 1 }],
+    ssh: {},
+    store: { directory: main },
+    ...(hasCopy && { copies: { offsite: { directory: offsite } } }),
+    encryption: 'none',
+    notify: { textfile: join(folder, 'lab.prom') },
+    ...more,
+  }
+  const configPath = join(folder, 'dcosctl.yaml')
+  writeFileSync(configPath, stringify(settings))
+  const file = clusterFileSchema.parse(settings)
+
+  function host(name: string) {
+    const environment = { XDG_STATE_HOME: join(folder, name), HOME: folder, PATH: process.env.PATH }
+    hasKeyAlready(environment.XDG_STATE_HOME)
+    const world = openWorld(file, environment)
+    const complaints: string[] = []
+    const complain = (line: string) => void complaints.push(line)
+    const watching = { file, configPath, environment, skipBeside: false, complain }
+    return {
+      world,
+      complaints,
+      /** @param spoil changes the main store */
+      async night(day: number, { only, spoil }: { only?: string; spoil?: (store: Store) => Store } = {}) {
+        const spoilt = spoil ? { ...world, store: () => world.store().then(spoil) } : world
+        const { ending } = await withNotifications(watching, () =>
+          inFirstWorkingStore(spoilt, only, one => take(one, day)),
+        )
+        if (ending && !(ending instanceof DcosctlError)) throw ending
+        return {
+          exit: ending?.exitCode ?? 0,
+          says: [ending?.message, ending?.state, ...(ending?.next ?? [])].join('\n'),
+        }
+      },
+      type(line: string) {
+        const launcher = resolve(import.meta.dirname, '../../../../bin/dcosctl')
+        return spawnSync(launcher, line.split(' '), { cwd: folder, env: environment, encoding: 'utf8' })
+      },
+    }
+  }
+
+  const desk = host('desk')
+  return {
+    ...desk,
+    host,
+    main,
+    offsite,
+    names: async (store: string) => (await backupsInStore(desk.world, store)).assessed.map(one => one.backup),
+    metric: (name: string, store: string) =>
+      Number(
+        new RegExp(`^dcosctl_backup_store_${name}{.*store="${store}"} (.*)$`, 'm').exec(
+          readFileSync(join(folder, 'lab.prom'), 'utf8'),
+        )?.[1],
+      ),
+  }
+}
+
+export function takeAway(directory: string): () => void {
+  renameSync(directory, `${directory}.away`)
+  return () => renameSync(`${directory}.away`, directory)
+}
+
+/** Leaves an empty mount point. */
+export function unmount(directory: string): () => void {
+  const putBack = takeAway(directory)
+  mkdirSync(directory)
+  return () => {
+    renameSync(directory, `${directory}.local`)
+    putBack()
+  }
+}

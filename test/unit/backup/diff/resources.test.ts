@@ -1,0 +1,115 @@
+// Apps, agents, quotas … by name: what was added, removed and changed, and which values are shown.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { readFlags, readMarathon, readMetronome, readRegistry } from '../../../../src/backup/diff/read-resources.ts'
+import { diffResources, notCompared } from '../../../../src/backup/diff/resources.ts'
+
+const app = (id: string, more: object = {}) => ({
+  id,
+  instances: 1,
+  env: { TOKEN: 'hunter2' },
+  version: 'then',
+  ...more,
+})
+const groups = (...apps: object[]) => readMarathon({ id: '/', groups: [{ id: '/shop', apps }] })
+
+test('apps are told by name; what Marathon changes by itself is no difference', () => {
+  const before = groups(app('/shop/web'), app('/shop/old'))
+  const after = groups(app('/shop/web', { instances: 3, version: 'now', tasksRunning: 3 }), app('/shop/new'))
+
+  expect(diffResources(before, after)).toEqual([
+    { kind: 'Marathon apps', name: '/shop/new', change: 'added', fields: [] },
+    { kind: 'Marathon apps', name: '/shop/old', change: 'removed', fields: [] },
+    {
+      kind: 'Marathon apps',
+      name: '/shop/web',
+      change: 'changed',
+      fields: [{ field: 'instances', before: '1', after: '3' }],
+    },
+  ])
+})
+
+test('of environments, commands and labels only the names are shown', () => {
+  const after = groups(app('/shop/web', { env: { TOKEN: 'hunter3', NEW: 'x' }, cmd: './run --password p' }))
+  const changes = diffResources(groups(app('/shop/web')), after)
+
+  expect(changes[0]?.fields).toEqual([{ field: 'cmd' }, { field: 'env.NEW' }, { field: 'env.TOKEN' }])
+  expect(JSON.stringify(changes)).not.toMatch(/hunter|password/)
+})
+
+test('jobs of Metronome are told by name, with their resources', () => {
+  const job = (cpus: number) => readMetronome([{ id: 'nightly', run: { cpus, env: { A: 'secret' } } }])
+  expect(diffResources(job(1), job(2))).toEqual([
+    {
+      kind: 'Metronome jobs',
+      name: 'nightly',
+      change: 'changed',
+      fields: [{ field: 'run.cpus', before: '1', after: '2' }],
+    },
+  ])
+})
+
+test('a scheduled job that has run since is the same job', () => {
+  const job = (nextRunAt: string, cron = '0 2 * * *') =>
+    readMetronome([{ id: 'nightly', run: {}, schedules: [{ id: 'every-night', cron, nextRunAt }] }])
+
+  expect(diffResources(job('2026-12-17T02:00'), job('2026-12-18T02:00'))).toEqual([])
+  expect(diffResources(job('2026-12-17T02:00'), job('2026-12-18T02:00', '0 3 * * *'))).toMatchObject([
+    { name: 'nightly', change: 'changed', fields: [{ field: 'schedules.every-night.cron' }] },
+  ])
+})
+
+test('a maintenance schedule that was deleted is a difference', () => {
+  const window = (...hostnames: readonly string[]) => ({
+    machine_ids: hostnames.map(hostname => ({ hostname, ip: hostname })),
+    unavailability: { start: { nanoseconds: 1797494435000000000 }, duration: { nanoseconds: 3600000000000 } },
+  })
+  const before = readRegistry({ schedules: [{ windows: [window('10.77.0.21'), window('10.77.0.22')] }] })
+
+  // As recorded: the registry keeps an empty schedule.
+  expect(diffResources(before, readRegistry({ schedules: [{}] }))).toMatchObject([
+    { kind: 'Machines under maintenance', name: '10.77.0.21', change: 'removed' },
+    { kind: 'Machines under maintenance', name: '10.77.0.22', change: 'removed' },
+  ])
+})
+
+test('after a change of leader the flags are the same', () => {
+  const flags = (ip: string) => readFlags({ flags: { ip, advertise_ip: ip, hostname: ip, quorum: '2' } })
+
+  expect(diffResources(flags('10.0.0.11'), flags('10.0.0.12'))).toEqual([])
+})
+
+test('of a real registry: agents, quotas, weights and minimum capabilities', () => {
+  const path = join(import.meta.dirname, '../../../fixtures/mesos/recorded/replicated_log.last_registry.json')
+  const recorded = JSON.parse(readFileSync(path, 'utf8'))
+  const changed = {
+    ...recorded,
+    slaves: { slaves: recorded.slaves.slaves.slice(1) },
+    weights: [{ info: { role: 'lab', weight: 9 } }],
+    minimum_capabilities: [],
+  }
+  const changes = diffResources(readRegistry(recorded), readRegistry(changed))
+
+  expect(diffResources(readRegistry(recorded), readRegistry(recorded))).toEqual([])
+  expect(changes.map(({ kind, change }) => `${change}: ${kind}`)).toEqual(
+    expect.arrayContaining(['removed: Mesos agents', 'changed: Weights', 'removed: Minimum capabilities']),
+  )
+  expect(changes.find(({ kind }) => kind === 'Weights')?.name).toBeDefined()
+})
+
+test('flags show their values, but for secrets; passwords in URLs are taken out', () => {
+  const flags = (zk: string, credentials: string) => readFlags({ flags: { zk, credentials } })
+  const changes = diffResources(flags('zk://u:p@a/mesos', 'one'), flags('zk://u:q@b/mesos', 'two'))
+
+  expect(changes.map(({ name, fields }) => [name, fields])).toEqual([
+    ['credentials', [{ field: 'value' }]],
+    ['zk', [{ field: '', before: 'zk://***@a/mesos', after: 'zk://***@b/mesos' }]],
+  ])
+})
+
+test('what only one side knows is no difference, and is named', () => {
+  const jobs = readMetronome([{ id: 'nightly', run: {} }])
+  expect(diffResources(jobs, [])).toEqual([])
+  expect(notCompared(jobs, [])).toEqual(['Metronome jobs'])
+})

@@ -1,0 +1,108 @@
+// A scratch server on files of real servers: it serves what was decoded; and one on other files is told by the znodes that differ.
+// @module-tag slow
+import { createReadStream } from 'node:fs'
+import { join } from 'node:path'
+import { createGunzip } from 'node:zlib'
+import { expect, onTestFinished, test } from 'vitest'
+import { drill } from '../../../../src/backup/verify/drill.ts'
+import { drillHere } from '../../../../src/backup/verify/drill-here.ts'
+import type { ZookeeperOpened } from '../../../../src/backup/verify/open-zookeeper.ts'
+import { compareServer } from '../../../../src/backup/verify/trial-restore/compare-server.ts'
+import { findServerHere } from '../../../../src/backup/verify/trial-restore/local-server.ts'
+import { someFreePort, untilServing } from '../../../../src/backup/verify/trial-restore/scratch-server.ts'
+import { openBatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
+import { op } from '../../../../src/clients/zookeeper/batch/protocol.ts'
+import { code } from '../../../../src/clients/zookeeper/session/errors.ts'
+import { inspect } from '../../../../src/formats/zookeeper/inspect.ts'
+import { unpackFiles } from '../../../../src/formats/zookeeper/unpack-files.ts'
+import { unless } from '../../../utils/needs.ts'
+import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
+import { heldIn, put } from '../../formats/zookeeper/printed.ts'
+import { scratch } from '../../formats/zookeeper/run-hot-copy.ts'
+
+const fixtures = join(import.meta.dirname, '../../../fixtures/zookeeper')
+
+async function opened(name: string): Promise<ZookeeperOpened> {
+  const files = await unpackFiles(createReadStream(join(fixtures, `${name}.tar.gz`)).pipe(createGunzip()), scratch())
+  const found = await inspect(files)
+  if (found.claim !== 'exact') throw new Error(`${name} is not exact`)
+  const { zxid, state, transactions } = found
+  return { files, zxid, fuzzEnd: zxid, znodes: state.totals.znodes, transactions }
+}
+
+test.for(['3.4.14-stopped', '3.4.14-quirks', '3.8.0-stopped'])(
+  'a server on the files of %s serves what was decoded',
+  unless(ensembleUnavailable),
+  async name => {
+    const backup = await opened(name)
+
+    const drilled = await drill(backup, await drillHere(backup.files, undefined), () => {})
+
+    expect(drilled).toMatchObject({ differences: [], differing: 0, version: expect.stringMatching(/^3\.\d+\.\d+$/) })
+    expect(drilled.problem).toBeUndefined()
+    expect(drilled.znodes).toBeGreaterThanOrEqual(backup.znodes)
+  },
+)
+
+test('a server that serves something else is told apart, znode by znode', unless(ensembleUnavailable), async () => {
+  const backup = await opened('3.4.14-small')
+  const place = await drillHere(backup.files, undefined)
+  const server = await place.start({ port: someFreePort(), heapMb: 128 })
+  onTestFinished(() => server.stop())
+  const { zxid } = await untilServing(server, backup.files.bytes)
+  const found = await inspect(backup.files, { rules: '3.6' })
+  if (found.claim !== 'exact') throw new Error('not exact')
+  const { state } = found
+  const [one, other, third] = [...heldIn(state.tree.znodes).keys()].filter(key => key.split('/').length > 3)
+  if (!one || !other || !third) throw new Error('too few znodes to change')
+  const changed = (key: string, change: object) => {
+    const znode = heldIn(state.tree.znodes).get(key)
+    if (znode) put(state.tree.znodes, key, { ...znode, ...change })
+  }
+  changed(one, { data: Buffer.from('another') })
+  changed(other, { acl: [] })
+  changed(third, { mzxid: 7n })
+  put(state.tree.znodes, '/surplus', surplus)
+
+  const compared = await compareServer(await server.dial(), { state, zxid })
+
+  const told = compared.differences.map(({ path, saw }) => `${path}: ${saw.split(' ')[0]}`)
+  expect(told.toSorted()).toEqual([`${one}: data`, `${other}: ACL`, `${third}: mzxid`, '/surplus: znode'].toSorted())
+  expect(compared.differing).toBe(4)
+  expect(compared.znodes).toBe(state.totals.znodes)
+})
+
+test('others on the machine read no more from it than from the ensemble', unless(ensembleUnavailable), async () => {
+  const backup = await opened('3.4.14-quirks')
+  const place = await drillHere(backup.files, undefined)
+  const server = await place.start({ port: someFreePort(), heapMb: 128 })
+  onTestFinished(() => server.stop())
+  await untilServing(server, backup.files.bytes)
+  const pipe = await openBatchClient({ dial: [{ name: 'scratch', connect: () => server.dial() }], timeoutMs: 30_000 })
+  onTestFinished(() => pipe.close())
+
+  const { promise, resolve } = Promise.withResolvers<number>()
+  pipe.askPath(op.getData, '/plain/dup-acl', error => resolve(error))
+  pipe.send()
+
+  expect(await promise).toBe(code.noAuth)
+})
+
+const surplus = {
+  data: null,
+  acl: [],
+  children: 0,
+  czxid: 1n,
+  mzxid: 1n,
+  pzxid: 1n,
+  ctime: 0,
+  mtime: 0,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: 0n,
+}
+
+test('where there is no ZooKeeper it is said which place was looked at', async () => {
+  await expect(findServerHere('/nowhere')).rejects.toThrow(/zookeeper\*\.jar in \/nowhere|there is no java/)
+})

@@ -1,0 +1,28 @@
+// The help of every command, held to one golden text. It is what people see first, on terminals of 80 columns.
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { helpTexts, wholeHelp } from './help-texts.ts'
+
+describe('help', async () => {
+  const texts = await helpTexts(join(import.meta.dirname, '../../../bin/dcosctl'))
+
+  test('is what it was', async () => {
+    await expect(wholeHelp(texts)).toMatchFileSnapshot('../../fixtures/golden/help.txt')
+  })
+
+  // oclif leaves the summary, in the first line, to the terminal to wrap; examples are to be copied whole.
+  test.each(texts)('$name fits 80 columns below its summary and above its examples', ({ text }) => {
+    const [above = ''] = text.split('\nEXAMPLES\n')
+    const wide = above.split('\n').filter((line, index) => index > 0 && line.length > 80)
+    expect(wide).toEqual([])
+  })
+
+  test.each(texts)('$name breaks no example inside quotes, so that it can be copied', ({ text }) => {
+    const broken = text.split('\n').filter(line => line.endsWith(' \\') && line.split("'").length % 2 === 0)
+    expect(broken).toEqual([])
+  })
+
+  test.each(texts.slice(1))('$name shows an example', ({ text }) => {
+    expect(text).toContain('EXAMPLES')
+  })
+})

@@ -1,0 +1,22 @@
+// What an operator reads of an error that a lower layer threw.
+import { expect, test } from 'vitest'
+import { Failed } from '../../../src/base/errors.ts'
+import { errorText } from '../../../src/cli/failure.ts'
+import { toOperatorError } from '../../../src/cli/operator-error.ts'
+
+const read = (thrown: unknown) => errorText(toOperatorError(thrown), { colours: false })
+
+test('what went wrong outside is a refusal with its reason', () => {
+  const thrown = new Failed('srvr: the server closed the connection', { cause: new Failed('m1 is down') })
+  expect(read(thrown)).toBe(`Error: Srvr: the server closed the connection: m1 is down.
+Nothing was changed.
+Code: REFUSED (exit 10)
+Try this:
+  * find out what is wrong:  dcosctl check
+`)
+})
+
+test('a mistake in our own code is an internal error, whatever was thrown', () => {
+  expect(read(new TypeError('x is undefined'))).toContain('Internal error: x is undefined')
+  expect(read('boom')).toContain('Internal error: boom')
+})

@@ -1,0 +1,23 @@
+// Words that people know from other tools.
+// @module-tag slow
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+
+test.each([
+  ['-h', 0, 'TOPICS'],
+  ['help', 0, 'TOPICS'],
+  ['help backup list', 0, '$ dcosctl backup list'],
+  ['upgrade -h', 0, '$ dcosctl upgrade'],
+  ['version', 0, 'dcosctl/'],
+  ['-v', 0, 'dcosctl/'],
+  ['upgrade --dry-run', 2, 'did you mean --plan?'],
+  ['run abandon', 2, 'This command needs --reason.'],
+  ['node exec m1 --config /nonexistent -- df -h', 2, 'There is no cluster file'],
+])('dcosctl %s exits with %i and prints "%s"', (line, exit, text) => {
+  const launcher = join(import.meta.dirname, '../../../bin/dcosctl')
+  const { status, stdout, stderr } = spawnSync(launcher, line.split(' '), { encoding: 'utf8' })
+
+  expect(exit === 0 ? stdout : stderr).toContain(text)
+  expect(status).toBe(exit)
+})

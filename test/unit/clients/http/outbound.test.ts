@@ -1,0 +1,156 @@
+// S3 and notifications in a company's network: a proxy, names that only some can resolve, a private certificate.
+// @module-tag slow
+import { execFileSync } from 'node:child_process'
+import dns from 'node:dns'
+import { once as event } from 'node:events'
+import { createServer } from 'node:http'
+import { connect, type Server, type Socket } from 'node:net'
+import { type Duplex, pipeline } from 'node:stream'
+import tls from 'node:tls'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Secret } from '../../../../src/base/secret.ts'
+import { sendHttp } from '../../../../src/runs/notify/http-notification.ts'
+import { measure, once } from '../../../../src/store/bytes.ts'
+import { s3Store } from '../../../../src/store/s3.ts'
+import { notInstalled, unless } from '../../../utils/needs.ts'
+import { addressOf, doubleStore } from '../../store/double-store.ts'
+
+async function portOf(server: Server): Promise<number> {
+  const sockets: Socket[] = []
+  await event(server.on('connection', socket => sockets.push(socket)).listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy()
+    server.close()
+  })
+  const address = server.address()
+  if (typeof address !== 'object' || !address) throw new Error('it does not listen')
+  return address.port
+}
+
+const relay = (socket: Duplex, url: string) =>
+  pipeline(socket, connect(Number(new URL(url).port), '127.0.0.1'), socket, () => {})
+
+/** These lead to this machine, and no other name exists. */
+function resolvable(...names: readonly string[]): void {
+  const { lookup } = dns
+  const spy = vi.spyOn(dns, 'lookup').mockImplementation((name: string, ...rest: unknown[]) => {
+    const done = rest.at(-1)
+    if ([...names, '127.0.0.1'].includes(name)) Reflect.apply(lookup, dns, ['127.0.0.1', ...rest])
+    else if (typeof done === 'function')
+      process.nextTick(done, Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), { code: 'ENOTFOUND' }))
+  })
+  onTestFinished(() => spy.mockRestore())
+}
+
+/** It wants a login, and then answers with this status. For it, every name leads to this machine. */
+async function fakeProxy(status: number): Promise<string> {
+  const server = createServer().on('connect', ({ url, headers }, socket) => {
+    const answer = headers['proxy-authorization'] === `Basic ${btoa('ops:se@me')}` ? status : 407
+    socket.on('error', () => {}).write(`HTTP/1.1 ${answer} so\r\n\r\n`)
+    if (answer === 200) relay(socket, `http://${url}`)
+  })
+  return `ops:se%40me@127.0.0.1:${await portOf(server)}`
+}
+
+/** A bucket at https://s3.corp.test. */
+async function bucket({
+  environment = {},
+  certified = ['s3.corp.test'],
+  pathStyle = undefined as boolean | undefined,
+}) {
+  const request = 'req -x509 -newkey ed25519 -nodes -keyout - -subj /CN=test -addext'.split(' ')
+  const names = `subjectAltName=${certified.map(name => `DNS:${name}`)}`
+  const pem = execFileSync('openssl', [...request, names], { encoding: 'utf8', stdio: 'pipe' })
+  const usual = tls.getCACertificates()
+  tls.setDefaultCACertificates([pem])
+  onTestFinished(() => tls.setDefaultCACertificates(usual))
+  const { double } = await doubleStore()
+  const port = await portOf(tls.createServer({ key: pem, cert: pem }, socket => relay(socket, double.endpoint)))
+  const credentials = { accessKeyId: double.accessKey, secretAccessKey: new Secret(double.secretKey) }
+  const options = { ...addressOf(double).options, endpoint: `https://s3.corp.test:${port}`, pathStyle, credentials }
+  const warnings = new Set<string>()
+  const store = await s3Store(options, () => new Date(), { environment, warn: line => warnings.add(line) })
+  return { double, store, warnings }
+}
+
+describe('a bucket', unless(notInstalled(['openssl'])), () => {
+  test('that only the proxy reaches takes small objects and large ones', async () => {
+    resolvable()
+    const { store, warnings } = await bucket({ environment: { HTTPS_PROXY: await fakeProxy(200) }, pathStyle: true })
+
+    const stored = await store.put('large', once(Buffer.alloc(6_000_000)))
+
+    expect(await measure(await store.get('large'))).toEqual(stored)
+    expect([...(await store.check()), ...warnings]).toEqual([])
+  })
+
+  test('behind the proxy must have the right certificate', async () => {
+    resolvable()
+    const { store } = await bucket({
+      environment: { HTTPS_PROXY: await fakeProxy(200) },
+      certified: ['other.test'],
+      pathStyle: true,
+    })
+
+    await expect(store.check()).rejects.toThrow('is for another name')
+  })
+
+  test('that the proxy refuses is asked directly, with advice', async () => {
+    resolvable('s3.corp.test')
+    const { store, warnings } = await bucket({ environment: { HTTPS_PROXY: await fakeProxy(403) } })
+
+    await store.check()
+
+    expect([...warnings]).toEqual([
+      expect.stringContaining('pathStyle: true'),
+      expect.stringMatching(/^Add s3.corp.test to NO_PROXY: .* the proxy 127.0.0.1:\d+ answered 403\.$/),
+    ])
+  })
+
+  test('that no way reaches names both reasons', async () => {
+    resolvable()
+    const { store } = await bucket({ environment: { HTTPS_PROXY: (await fakeProxy(200)).replace('se%40', 'x') } })
+
+    await expect(store.check()).rejects.toThrow(/the proxy 127.0.0.1:\d+ answered 407 .* without it: ENOTFOUND/)
+  })
+
+  test('is in the host name wherever that works', async () => {
+    resolvable('s3.corp.test', 'backups.s3.corp.test')
+    const { double, store, warnings } = await bucket({ certified: ['s3.corp.test', '*.s3.corp.test'] })
+    double.habits.add('no path style')
+
+    expect([...(await store.check()), ...warnings]).toEqual([])
+  })
+
+  test.for([
+    ["can't be resolved", []],
+    ["is not in the server's certificate", ['backups.s3.corp.test']],
+  ] as const)('is in the path if its host name %s, unless the file forbids it', async ([why, names]) => {
+    resolvable('s3.corp.test', ...names)
+    const { store, warnings } = await bucket({})
+
+    expect(await store.check()).toEqual([])
+    expect([...warnings]).toEqual([
+      `Write \`pathStyle: true\` beside the endpoint in the cluster file: backups.s3.corp.test ${why}.`,
+    ])
+    await expect((await bucket({ pathStyle: false })).store.check()).rejects.toMatchObject({
+      remedy: expect.stringContaining('pathStyle: true'),
+    })
+  })
+})
+
+test.for([
+  [200, [], []],
+  [503, ['chat.corp.test'], [expect.stringContaining('Add chat.corp.test to NO_PROXY')]],
+] as const)('a notification arrives once if the proxy answers %i', async ([status, names, advice]) => {
+  resolvable(...names)
+  const received: unknown[] = []
+  const port = await portOf(createServer(({ url }, answer) => answer.end(String(received.push(url)))))
+  const warnings: string[] = []
+  const outbound = { environment: { http_proxy: await fakeProxy(status) }, warn: (line: string) => warnings.push(line) }
+  const url = new Secret(`http://chat.corp.test:${port}/hook?token=1`)
+
+  const trouble = await sendHttp({ url, method: 'POST', json: {} }, { timeoutMs: 10_000, pauses: [] }, outbound)
+
+  expect({ trouble, received, warnings }).toEqual({ trouble: undefined, received: ['/hook?token=1'], warnings: advice })
+})

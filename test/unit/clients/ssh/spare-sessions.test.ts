@@ -1,0 +1,67 @@
+// Shells that start during the login, on a real sshd.
+// @module-tag slow
+
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { Secret } from '../../../../src/base/secret.ts'
+import type { Host } from '../../../../src/clients/ssh/host.ts'
+import { hangLimitMs } from '../../../utils/hang-limit.ts'
+import { unless } from '../../../utils/needs.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { makeKey } from './keys.ts'
+import { type Reach, reach } from './reach.ts'
+import { realSshd, whyNoSshd } from './real-sshd.ts'
+
+const echo = async (host: Host, text: string, as: 'root' | 'login' = 'root') =>
+  (await host.run(`echo ${text}`, { purpose: 'a test', as, timeoutMs: hangLimitMs })).stdout.trim()
+
+async function node(maxSessions: number, more: Partial<Reach> = {}) {
+  const folder = scratch()
+  const [hostKey, accepts] = [await makeKey(folder, 'host_key'), await makeKey(folder, 'user_key')]
+  const shells = join(folder, 'shells')
+  const settings = [`MaxSessions ${maxSessions}`, `ForceCommand echo >>${shells}; eval "$SSH_ORIGINAL_COMMAND"`]
+  const sshd = await realSshd(folder, 'm1', { hostKey, accepts, settings })
+  onTestFinished(sshd.stop)
+  await writeFile(shells, '')
+  // For tests that don't run as root.
+  await writeFile(join(sshd.bin, 'sudo'), '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift\nexec "$@"\n', {
+    mode: 0o755,
+  })
+  const hosts = await reach({
+    folder,
+    nodes: [{ name: 'm1', port: sshd.port, key: hostKey }],
+    user: sshd.user,
+    identities: [accepts.file],
+    afterLogin: async host => void (await echo(host, 'identity', 'login')),
+    ...more,
+  })
+  onTestFinished(() => hosts.close())
+  return { hosts, countShells: async () => (await readFile(shells, 'utf8')).length }
+}
+
+describe('spare sessions', unless(whyNoSshd), () => {
+  test('start with the login, and each runs one script', async () => {
+    const { hosts, countShells } = await node(10)
+    const host = await hosts.host('m1', 2)
+    await expect.poll(countShells).toBe(3)
+
+    expect(await Promise.all([echo(host, 'a'), echo(host, 'b')])).toEqual(['a', 'b'])
+    expect(await countShells()).toBe(3)
+    expect(await echo(host, 'c')).toBe('c')
+    expect(await countShells()).toBe(4)
+  })
+
+  test.each([1, 2])('block no script with MaxSessions %i', async maxSessions => {
+    const host = await (await node(maxSessions)).hosts.host('m1', 2)
+
+    expect(await Promise.all([echo(host, 'a'), echo(host, 'b'), echo(host, 'c', 'login')])).toEqual(['a', 'b', 'c'])
+  })
+
+  test('are not opened where sudo needs a password', async () => {
+    const { hosts, countShells } = await node(10, { sudoPassword: new Secret('swordfish') })
+    await echo(await hosts.host('m1', 2), 'a', 'login')
+
+    expect(await countShells()).toBe(2)
+  })
+})

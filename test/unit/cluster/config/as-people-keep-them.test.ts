@@ -1,0 +1,96 @@
+// Keys, secrets and cluster files that went through editors, chats and key changes.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { bech32 } from '@scure/base'
+import { generateHybridIdentity, generateIdentity, identityToRecipient } from 'age-encryption'
+import { expect, test } from 'vitest'
+import { whyNoRecipient } from '../../../../src/cluster/config/age-recipient.ts'
+import { decrypterFor } from '../../../../src/cluster/config/identity-file.ts'
+import { parseClusterFile } from '../../../../src/cluster/config/load.ts'
+import { readSecret } from '../../../../src/cluster/config/secret-source.ts'
+import { ageFor } from '../../../../src/store/age.ts'
+import { scratch } from '../../../utils/scratch.ts'
+
+const [older, newer] = [await generateIdentity(), await generateIdentity()]
+const recipient = await identityToRecipient(newer)
+const clusterFile = `cluster:
+  name: lab
+  id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0
+masters: [{ name: m1, address: 192.0.2.1 }]
+ssh:
+  user: core
+`
+
+function fileWith(content: string, encoding: BufferEncoding = 'utf8'): string {
+  const path = join(scratch(), 'file')
+  writeFileSync(path, content, encoding)
+  return path
+}
+
+test.each([
+  ['after an older key', `# old\n${older}\n\n# new\n${newer}\n`, 'utf8'],
+  ['after a damaged key', `${older.slice(0, -1)}\n${newer}`, 'utf8'],
+  ['written by PowerShell', `\ufeff${newer}\r\n`, 'utf16le'],
+] as const)('an identity %s opens a backup', async (_how, content, encoding) => {
+  const decrypt = await decrypterFor(fileWith(content, encoding))
+
+  expect(await text(decrypt(ageFor([recipient])(Readable.from([Buffer.from('data')]))))).toBe('data')
+})
+
+test.each([
+  ['has a typo', older.slice(0, -1)],
+  ['is encrypted itself', 'age-encryption.org/v1\n-> scrypt'],
+  ['needs a plugin', 'AGE-PLUGIN-YUBIKEY-1QQQ'],
+])('an identity that %s is named as such, and not shown', async (why, content) => {
+  const { message } = await decrypterFor(fileWith(content)).catch(error => error)
+
+  expect(message).toContain(why)
+  expect(message).not.toContain(content)
+})
+
+test('a recipient with any character wrong or missing is named with the cluster file', () => {
+  for (let at = 'age1'.length; at < recipient.length; at++)
+    for (const typed of ['', recipient[at] === 'q' ? 'p' : 'q']) {
+      const wrong = recipient.slice(0, at) + typed + recipient.slice(at + 1)
+      expect(parseClusterFile(`${clusterFile}encryption: [${recipient}, ${wrong}]`)).toMatchObject({
+        warnings: [{ line: 7, path: 'encryption[1]', says: expect.stringContaining('typo') }],
+      })
+    }
+})
+
+test('post-quantum recipients are valid, those of plugins are not', async () => {
+  expect(whyNoRecipient(await identityToRecipient(await generateHybridIdentity()))).toBeUndefined()
+  expect(whyNoRecipient(bech32.encodeFromBytes('age1yubikey', new Uint8Array(33)))).toContain('plugin')
+})
+
+test.each(['utf8', 'utf16le'] as const)('the byte-order mark of %s is no part of a password', async encoding => {
+  const secret = await readSecret('The password', { file: fileWith('\ufeffpäss \r\n', encoding) }, {})
+
+  expect(secret.reveal()).toBe('päss ')
+})
+
+test.each([
+  [
+    2,
+    'no-break space after the colon (invisible, from a web page or chat); type a normal space',
+    'name: ',
+    'name:\u00a0',
+  ],
+  [6, 'no-break space after the colon', 'user: ', 'user:\u00a0'],
+  [6, 'no-break space in column 1', '  user', '\u00a0 user'],
+  [2, 'zero-width space in column 12', 'lab', 'lab\u200b'],
+])('line %i has a %s', (line, says, from, to) => {
+  expect(parseClusterFile(clusterFile.replace(from, to))).toHaveProperty('findings.0', {
+    line,
+    path: '',
+    says: expect.stringContaining(says),
+  })
+})
+
+test('a tab is one mistake, and a no-break space in a comment is none', () => {
+  expect(parseClusterFile(`${clusterFile.replace('  name', '\tname')}# 5\u00a0m`)).toMatchObject({
+    findings: [{ line: 2, says: expect.stringContaining('Tabs') }],
+  })
+})

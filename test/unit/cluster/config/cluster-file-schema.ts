@@ -1,0 +1,147 @@
+// Makes runbooks/cluster-file.schema.json, the cluster file's schema for editors, with a sentence for each key.
+import { z } from 'zod'
+import { clusterFileSchema, ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
+
+/** By the path of a key, or by its name where it means the same everywhere. */
+const descriptions: Readonly<Record<string, string>> = {
+  kind: 'dcos (default), or zookeeper for an ensemble without DC/OS.',
+  members: 'All servers of a ZooKeeper ensemble, in place of masters.',
+  'members.name': 'A short name for this member, such as zk1.',
+  'members.address': 'An IPv4 address of its host.',
+  'members.id': 'Its myid. A standalone server has none.',
+  'members.knownAs': 'Its names in the server lines of zoo.cfg.',
+  'members.observer': 'It has no vote.',
+  'members.unit': 'The systemd unit that runs it, if there is one.',
+  'members.start': 'Without a unit: a command that runs it in the foreground.',
+  'members.runAs': 'The user who runs it.',
+  'members.config': 'The path of its zoo.cfg.',
+  'members.dataDir': 'As in zoo.cfg.',
+  'members.dataLogDir': 'As in zoo.cfg, if it is not dataDir.',
+  'members.clientPort': 'As in zoo.cfg.',
+  'members.loopback': 'It listens on 127.0.0.1 alone.',
+  cluster: 'Which cluster this is.',
+  'cluster.name': 'A name for this cluster. Its backups are stored under it.',
+  'cluster.id': 'From /var/lib/dcos/cluster-id. Nodes with another id are refused.',
+  masters: 'All masters: 1, 3, 5, 7 or 9.',
+  'masters.name': 'A short name for this master, such as m1.',
+  'masters.address': 'Its IPv4 address, as printed by detect_ip on the node.',
+  nodes: 'Names for agents, by address, and how to reach them. Other agents are found too.',
+  'nodes.name': 'A short name for this agent, such as a1.',
+  host: 'The host to connect to over SSH, if it differs from the address.',
+  port: 'The SSH port, if it is not 22.',
+  user: 'The user to log in as. Default: as in ~/.ssh/config.',
+  jump: 'A jump host, such as ops@bastion.example.com.',
+  ssh: 'How to log in to the nodes. Everything else comes from ~/.ssh/config.',
+  'ssh.identities': 'Private key files. Default: the keys that ssh would use.',
+  'ssh.knownHosts': 'Files with host keys, in addition to the usual ones.',
+  'ssh.jump': 'The jump host for all hosts without one of their own: user@host:port.',
+  'ssh.config': 'The SSH configuration to read.',
+  'ssh.sudoPassword': "Where the sudo password is read from. Leave it out if sudo doesn't ask.",
+  'ssh.connectWithin': 'How long a connection may take, such as 20s.',
+  env: 'The environment variable that holds the value.',
+  file: 'The file that holds the value.',
+  command: 'The command that prints the value.',
+  zookeeper: 'How to talk to ZooKeeper.',
+  'zookeeper.sessionTimeout': 'The session time-out, such as 30s.',
+  'zookeeper.auth': 'Where user:password for digest authentication is read from (DC/OS Enterprise).',
+  store: 'Where backups are stored: a directory or an S3 bucket.',
+  'store.directory': 'An absolute path, for example of a mounted share.',
+  'store.s3': 'An S3 bucket, at AWS or any compatible server.',
+  'store.s3.bucket': 'The name of the bucket.',
+  'store.s3.prefix': 'A folder in the bucket, without slashes at its ends.',
+  'store.s3.region': 'The region of the bucket.',
+  'store.s3.endpoint': 'The URL of the server. Default: AWS.',
+  'store.s3.pathStyle': 'Use https://host/bucket instead of https://bucket.host. Default: whichever works.',
+  'store.s3.profile': 'A profile in ~/.aws with the credentials for this store.',
+  copies: 'Further stores, by name. Each backup is copied to them.',
+  'store.s3.storageClass': 'The storage class of new objects. Default: as the bucket says.',
+  'store.s3.serverSide': 'Encryption by the server, in addition to ours: AES256 or { kmsKey: KEY }.',
+  'store.s3.serverSide.kmsKey': 'The KMS key to encrypt with.',
+  'store.s3.objectLock': 'Nobody can delete new objects for this long. The bucket must have Object Lock.',
+  'store.s3.objectLock.mode': 'GOVERNANCE lets privileged users delete earlier, COMPLIANCE nobody.',
+  'store.s3.objectLock.days': 'For how many days.',
+  encryption: 'age public keys that can decrypt the backups, or the word none.',
+  signers: 'Whose backups are trusted, besides your own: lines of an allowed_signers file.',
+  bootstrap: 'The bootstrap host, to prepare upgrades there and include its genconf in backups.',
+  'bootstrap.host': 'Its host name or address. Its host key must be known.',
+  'bootstrap.genconf': 'The folder with config.yaml.',
+  'bootstrap.serve': 'Include genconf/serve, which can also be generated again.',
+  retention: 'Which backups `dcosctl backup prune` keeps. Default: all.',
+  'retention.keep': 'How many backups to keep of each kind. At least one must be set.',
+  'retention.keep.last': 'The newest backups.',
+  'retention.keep.daily': 'The newest backup of each day.',
+  'retention.keep.weekly': 'The newest backup of each week.',
+  'retention.keep.monthly': 'The newest backup of each month.',
+  'retention.keep.yearly': 'The newest backup of each year.',
+  'retention.zone': 'The time zone in which days begin, such as Europe/Berlin.',
+  'retention.leftoversAfter': 'When leftovers of interrupted backups are deleted. At least 1d.',
+  schedule: 'Defaults for the options of `dcosctl backup schedule`.',
+  'schedule.cron': "When to back up, as a cron expression such as '0 2 * * *'.",
+  'schedule.system': 'What starts the backup. Default: cron if /etc/cron.d exists.',
+  'schedule.jitter': 'Delay the start by up to this long.',
+  'schedule.waitIfBusy': 'How long to wait for an upgrade or restore. Default: the backup is skipped.',
+  notify: 'Who is notified about backups.',
+  'notify.webhook': 'A URL that gets a JSON message.',
+  'notify.webhook.on': 'When to send it.',
+  'notify.ping': 'A monitoring service that raises an alarm when the ping does not come.',
+  'notify.ping.start': 'Requested when a backup starts. Default: URL/start.',
+  'notify.ping.success': 'Requested when a backup succeeded. Default: the URL itself.',
+  'notify.ping.failure': 'Requested when a backup failed. Default: URL/fail.',
+  'notify.textfile': 'A file for the textfile collector of the Prometheus node exporter. Its name must end in .prom.',
+  url: 'An http or https URL, or where it is read from if it contains a token.',
+  upgrade: 'How DC/OS is upgraded.',
+  'upgrade.scriptUrl': 'The URL of dcos_node_upgrade.sh on the bootstrap host.',
+  'upgrade.agents': 'How agents are upgraded.',
+  'upgrade.agents.atMost': 'How many agents may be down at the same time.',
+  'upgrade.agents.canaries': 'How many agents are upgraded first.',
+  'upgrade.agents.soak': 'How long to watch the canaries before the others follow.',
+  'upgrade.agents.failures': 'How many agents may fail before the upgrade pauses. A canary may never fail.',
+  patience: 'Time limits of checks.',
+  'patience.cluster': 'For checks of the whole cluster.',
+  'patience.master': 'For checks of a master.',
+  'patience.agent': 'For checks of an agent.',
+  silence: 'How long a step on a node may print nothing before the run pauses. The step goes on.',
+  within: 'How long to wait, such as 10m.',
+  every: 'How often to ask, such as 5s.',
+  steady: 'How long it must stay healthy, such as 10s.',
+  disk: 'What `dcosctl disk --prune` keeps.',
+  'disk.packagesAfter': 'How long packages of earlier versions of DC/OS are kept after they were installed.',
+  'disk.containersAfter': 'How long containers of finished tasks are kept.',
+  'disk.journalAfter': 'How long closed files of the journal are kept.',
+  'disk.zookeeperSnapshots': 'How many snapshots of ZooKeeper are kept, with the logs that they need. At least 3.',
+  checks: 'What the checks of `dcosctl check --all` are held to.',
+  'checks.limits': 'Your own limits, by the id of the check, for example `zookeeper-latency: 100`.',
+  thresholds: 'When an agent counts as lost.',
+  'thresholds.agentUnreachableAfter': 'When Mesos declares an agent lost.',
+  'thresholds.agentAlarmAfter': 'After this time no further agent is taken down.',
+}
+
+export function clusterFileJsonSchema(): object {
+  const ofBothKinds = clusterFileSchema
+    .partial({ masters: true })
+    .extend({ kind: z.enum(['dcos', 'zookeeper']).optional(), members: ensembleFileSchema.in.shape.members.optional() })
+  const schema = z.toJSONSchema(ofBothKinds, {
+    io: 'input',
+    override({ jsonSchema }) {
+      // A word of zod's that no validator knows; the pattern beside it says the same.
+      if (jsonSchema.format === 'starts_with') delete jsonSchema.format
+    },
+  })
+  describeKeys(schema, [])
+  return { ...schema, oneOf: [{ required: ['masters'] }, { required: ['kind', 'members'] }] }
+}
+
+/** Only now: while zod works, keys of the same type share one object. */
+function describeKeys(node: object, above: readonly string[]): void {
+  if ('properties' in node && isObject(node.properties))
+    for (const [key, its] of Object.entries(node.properties)) {
+      const keys = [...above, key]
+      const description = descriptions[keys.join('.').replace(/^copies\./, 'store.')] ?? descriptions[key]
+      if (isObject(its) && description !== undefined) Object.assign(its, { description })
+      if (isObject(its)) describeKeys(its, keys)
+    }
+  for (const [name, child] of Object.entries(node))
+    if (name !== 'properties' && isObject(child)) describeKeys(child, above)
+}
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null

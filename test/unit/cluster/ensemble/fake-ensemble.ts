@@ -1,0 +1,117 @@
+// Fake hosts of an ensemble: files, one process and the answer to `srvr`. The lab has the real ones.
+import { Duplex } from 'node:stream'
+import { PortClosed } from '../../../../src/clients/ssh/errors.ts'
+import type { Host, ScriptResult } from '../../../../src/clients/ssh/host.ts'
+import { ensembleFileSchema } from '../../../../src/cluster/config/schema.ts'
+import type { World } from '../../../../src/cluster/context/world.ts'
+import { processesScript } from '../../../../src/cluster/ensemble/processes.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+
+export const usualProcess = {
+  parent: '1',
+  user: 'zookeeper',
+  words: ['java', 'org.apache.zookeeper.server.quorum.QuorumPeerMain', '/etc/zoo.cfg'],
+  cwd: '/',
+  starter: 'systemd',
+  unit: 'zookeeper.service',
+  shown: 'MainPID=70\nTransient=no',
+}
+
+/** As `processesScript` prints process 70. */
+export function processLine({ parent, user, words, cwd, starter, unit, shown }: typeof usualProcess): string {
+  const fields = [`${user}\n`, `${words.join('\0')}\0`, ...[cwd, starter, unit, shown].map(text => `${text}\n`)]
+  return ['70', parent, ...fields.map(field => btoa(field))].join(' ')
+}
+
+export interface FakeMember {
+  address: string
+  process: typeof usualProcess | undefined
+  files: Record<string, string>
+  mode: string
+  version: string
+  znodes: number
+  freeKib: number
+  clockAhead: number
+}
+
+export interface FakeEnsemble {
+  readonly world: World
+  member(id: number): FakeMember
+}
+
+/** zk1 leads; those after `voters` observe. */
+export function fakeEnsemble(size = 3, voters = size): FakeEnsemble {
+  const ids = Array.from({ length: size }, (_, at) => at + 1)
+  const config = [
+    'dataDir=/data',
+    'clientPort=2181',
+    'autopurge.purgeInterval=1',
+    ...ids.map(id => `server.${id}=zk${id}:2888:3888`),
+  ]
+  const members = ids.map(
+    (id): FakeMember => ({
+      address: `192.0.2.${id}`,
+      process: usualProcess,
+      files: { '/etc/zoo.cfg': config.join('\n'), '/data/myid': `${id}\n` },
+      mode: id === 1 ? 'leader' : id > voters ? 'observer' : 'follower',
+      version: '3.9.5',
+      znodes: 12,
+      freeKib: 9_000_000,
+      clockAhead: 0,
+    }),
+  )
+  const member = (id: number): FakeMember => {
+    const found = members[id - 1]
+    if (!found) throw new Error(`there is no member ${id}`)
+    return found
+  }
+  const { world, node } = fakeWorld()
+  const alike = { unit: 'zookeeper.service', runAs: 'zookeeper', config: '/etc/zoo.cfg', dataDir: '/data' }
+  const file = ensembleFileSchema.parse({
+    kind: 'zookeeper',
+    cluster: { ...world.file.cluster, name: 'solr' },
+    members: ids.map(id => ({
+      ...alike,
+      id,
+      name: `zk${id}`,
+      knownAs: [`zk${id}`],
+      address: member(id).address,
+      observer: id > voters,
+    })),
+    ssh: {},
+  })
+  const host = async (name: string): Promise<Host> => ({
+    ...node('m1').host,
+    name,
+    run: async (script, { args = [] }) => answer(member(Number(name.slice(2))), script, args[0] ?? ''),
+    connect: async () => srvr(name, member(Number(name.slice(2)))),
+  })
+  return { member, world: { ...world, file, hosts: { ...world.hosts, host } } }
+}
+
+function answer(
+  { address, process, files, freeKib, clockAhead }: FakeMember,
+  script: string,
+  path: string,
+): ScriptResult {
+  const prints = (stdout: string) => ({ exit: 0, stdout, stderr: '' })
+  if (script === processesScript) return prints(`${address}\n${process ? processLine(process) : ''}\n`)
+  if (script.includes('df -Pk'))
+    return prints(`time ${Date.now() + clockAhead}\n${`disk 10000000 ${freeKib} /data\n`.repeat(2)}snapshots 3 4096\n`)
+  if (!script.includes('head -c')) return prints('')
+  return files[path] === undefined
+    ? { exit: 2, stdout: '', stderr: `sh: 1: cannot open ${path}: No such file\n` }
+    : prints(files[path])
+}
+
+function srvr(name: string, { process, version, mode, znodes }: FakeMember): Duplex {
+  if (!process) throw new PortClosed(name, { what: 'nothing listens' })
+  return Duplex.from(async function* (asked: AsyncIterable<Buffer>) {
+    for await (const word of asked)
+      return yield Buffer.from(
+        String(word) === 'srvr'
+          ? `Zookeeper version: ${version}-abc\nZxid: 0x100000005\nMode: ${mode}\nNode count: ${znodes}\n`
+          : `${word} is not executed because it is not in the whitelist.\n`,
+      )
+  })
+}

@@ -1,0 +1,64 @@
+// Data folders that are missing or linked, for real on this machine.
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import type { Host } from '../../../../src/clients/ssh/host.ts'
+import { memberNamed } from '../../../../src/cluster/context/kind.ts'
+import { upkeepOf } from '../../../../src/cluster/ensemble/upkeep.ts'
+import { moves } from '../../../../src/operations/restore/swap/moves.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { fakeEnsemble } from './fake-ensemble.ts'
+
+function sh(script: string, args: readonly string[] = []) {
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', script, 'sh', ...args], { encoding: 'utf8' })
+  return { exit: status ?? 1, stdout, stderr }
+}
+
+async function badFolder(dataDir: string, dataLogDir = dataDir): Promise<string | undefined> {
+  const { world } = fakeEnsemble()
+  const host: Host = { ...(await world.hosts.host('zk1')), run: async (script, { args }) => sh(script, args) }
+  return (await upkeepOf(host, { ...memberNamed(world, 'zk1'), dataDir, dataLogDir })).badFolder
+}
+
+const makeRoom = (dataDir: string, dataLogDir: string) =>
+  sh(moves, ['makeRoom', dataDir, `${dataDir}/.swap`, `version-2 snapshot\nversion-2 transactions ${dataLogDir}`, '1'])
+
+function linkTo(folder: string, link = join(scratch(), 'link')): string {
+  symlinkSync(folder, link)
+  return link
+}
+
+function otherDisk(): string {
+  const folder = mkdtempSync('/dev/shm/dcosctl-test-')
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+test('a folder that is a link to another disk can be restored', async () => {
+  const [data, logs] = [scratch(), linkTo(otherDisk())]
+  mkdirSync(join(logs, 'version-2'))
+
+  expect(await badFolder(data, logs)).toBeUndefined()
+  expect(makeRoom(data, logs)).toMatchObject({ exit: 0, stderr: '' })
+})
+
+test('a version-2 that is such a link is reported, since a restore would leave that disk', async () => {
+  const data = scratch()
+  linkTo(otherDisk(), join(data, 'version-2'))
+
+  expect(await badFolder(data)).toContain('version-2 is on another disk')
+})
+
+test('one folder under two names is refused, since the empty logs would replace the restored snapshot', async () => {
+  const data = scratch()
+
+  expect(await badFolder(data, linkTo(data))).toContain('remove dataLogDir')
+  expect(makeRoom(data, linkTo(data))).toMatchObject({ exit: 4, stderr: expect.stringContaining('the same folder') })
+})
+
+test('a missing folder is named with the command that creates it', async () => {
+  const logs = join(scratch(), 'gone')
+
+  expect(await badFolder(scratch(), logs)).toContain(`install -d -o zookeeper ${logs}`)
+})

@@ -1,0 +1,341 @@
+// What the checks of agents, apps and the comparison with before tell apart.
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { readAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
+import type { Check } from '../../../../src/plan/checks.ts'
+import { checkers } from '../../../../src/runs/checks.ts'
+import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { verdictOf } from './verdict.ts'
+
+afterEach(() => void vi.useRealTimers())
+
+describe('agents-registered', () => {
+  const ask = (fake: FakeWorld, wanted: readonly string[] | 'all-known' = 'all-known') =>
+    verdictOf(fake, { ask: 'agents-registered', wanted })
+
+  test('all that the cluster file names are active', async () => {
+    expect(await ask(fakeWorld())).toEqual({ well: true, saw: '3 active', wanted: '3 active' })
+  })
+
+  test('one that is registered and not active is named', async () => {
+    const fake = fakeWorld()
+    fake.agent('a2').active = false
+
+    expect(await ask(fake)).toMatchObject({
+      well: false,
+      saw: 'a2 not active',
+      wanted: '3 active',
+      remedy: expect.stringContaining('dcos-mesos-slave'),
+    })
+  })
+
+  test('one that Mesos does not list is missed because the cluster file names it', async () => {
+    const fake = fakeWorld()
+    fake.agents.pop()
+
+    expect(await ask(fake)).toMatchObject({
+      well: false,
+      saw: 'a3 not active',
+      wanted: '3 active',
+      remedy: expect.stringContaining('if a3 is retired'),
+    })
+  })
+
+  test('one that somebody marked gone, but that runs, is named with what lets it in again', async () => {
+    const fake = fakeWorld()
+    fake.agents.splice(1, 1)
+    fake.gone.push('S-gone')
+    fake.node('a2').idOnDisk = 'S-gone'
+
+    expect(await ask(fake)).toMatchObject({
+      saw: expect.stringMatching(/^Mesos refuses a2: its id S-gone was marked gone at [-0-9]+T[0-9:]+Z$/),
+      remedy: 'let it join with a new id:  dcosctl node exec a2 --sudo -- rm /var/lib/mesos/slave/meta/slaves/latest',
+    })
+  })
+
+  test('one that ends at every start because its attributes were changed is named, too', async () => {
+    const fake = fakeWorld()
+    fake.agent('a2').active = false
+    fake.node('a2').refusals = 12
+
+    expect(await ask(fake)).toMatchObject({
+      saw: 'a2 does not start: its attributes or resources were changed',
+      remedy: 'on a2, set them as they were:  sudo vi /var/lib/dcos/mesos-slave-common',
+    })
+  })
+
+  test('one that Mesos waits for after a change of leader is missed, though the cluster file does not name it', async () => {
+    const fake = fakeWorld({ agents: 3, file: { nodes: {} } })
+    fake.agent('a3').awaited = true
+
+    expect(await ask(fake)).toMatchObject({ well: false, saw: '127.0.0.23 not active', wanted: '3 active' })
+  })
+
+  test('one that Mesos holds for unreachable is counted', async () => {
+    const fake = fakeWorld()
+    fake.unreachableAgents = 1
+
+    expect(await ask(fake)).toMatchObject({ well: false, saw: '1 unreachable' })
+  })
+
+  test('one that is not wanted may be away', async () => {
+    const fake = fakeWorld()
+    fake.agent('a3').active = false
+
+    expect(await ask(fake, ['a1', 'a2'])).toMatchObject({ well: true })
+  })
+
+  test('of many that are missing five are named and the rest counted', async () => {
+    const fake = fakeWorld({ agents: 9 })
+    for (const agent of fake.agents) agent.active = false
+
+    expect(await ask(fake)).toMatchObject({ saw: 'a1, a2, a3, a4, a5 and 4 more not active' })
+  })
+
+  test('an empty cluster of a leader that has not recovered is not taken for one without agents', async () => {
+    const fake = fakeWorld()
+    fake.node('m1').mesos = 'elected-not-recovered'
+
+    expect(await ask(fake, [])).toMatchObject({ well: false, saw: 'no Mesos master leads with a recovered registry' })
+  })
+})
+
+describe('agent-registered', () => {
+  const check: Check = { ask: 'agent-registered', node: 'a2', id: '68f22737-S1' }
+  const wanted = 'active in Mesos with its old id'
+
+  test('one that is active under its id is well', async () => {
+    expect(await verdictOf(fakeWorld(), check)).toEqual({ well: true, saw: 'active, 68f22737-S1', wanted })
+  })
+
+  test('one that is inactive, and one that is missing, are told apart', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] })
+    const fake = fakeWorld()
+    fake.agent('a2').active = false
+    expect(await verdictOf(fake, check)).toMatchObject({
+      well: false,
+      saw: 'a2 is registered but not active (unavailable)',
+    })
+
+    fake.agents.splice(1, 1)
+    vi.advanceTimersByTime(2_000)
+    expect(await verdictOf(fake, check)).toMatchObject({ well: false, saw: 'a2 is not registered (unavailable)' })
+  })
+
+  test('one with another id has lost its tasks', async () => {
+    const fake = fakeWorld()
+    fake.agent('a2').id = '68f22737-S9'
+
+    expect(await verdictOf(fake, check)).toMatchObject({
+      well: false,
+      saw: 'a2 is active, but with the new id 68f22737-S9: its tasks are lost',
+      wanted,
+    })
+  })
+
+  test('how long it has been away is counted down to where Mesos gives it up, and forgotten when it is back', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] })
+    const fake = fakeWorld()
+    fake.agent('a2').active = false
+    const saw = async () => (await verdictOf(fake, check)).saw
+
+    expect(await saw()).toMatch(/ \(unavailable\)$/)
+    vi.advanceTimersByTime(130_000)
+    expect(await saw()).toMatch(/ \(unavailable for 2 min; Mesos gives up on it after 5 min\)$/)
+    vi.advanceTimersByTime(110_000)
+    expect(await saw()).toMatch(/ \(unavailable for 4 min; Mesos gives up on it after 5 min\)$/)
+
+    fake.agent('a2').active = true
+    vi.advanceTimersByTime(2_000)
+    expect(await saw()).toBe('active, 68f22737-S1')
+    fake.agent('a2').active = false
+    vi.advanceTimersByTime(2_000)
+    expect(await saw()).toMatch(/ \(unavailable\)$/)
+  })
+})
+
+describe('an agent that somebody drained', () => {
+  test('is named, and no fault, also when it was switched off', async () => {
+    const fake = fakeWorld({ agents: 4 })
+    const check: Check = { ask: 'agents-registered', wanted: 'all-known' }
+    fake.agent('a2').drain = 'DRAINED'
+    expect(await verdictOf(fake, check)).toEqual({ well: true, saw: '3 active; a2 drained', wanted: '3 active' })
+
+    const fresh = fakeWorld({ agents: 4, file: { nodes: {} } })
+    fresh.lost.push({ id: fresh.agent('a2').id, since: '2026-11-20T02:11:00.000Z', deactivated: true })
+    fresh.agents.splice(1, 1)
+    expect(await verdictOf(fresh, check)).toMatchObject({ well: true, saw: '3 active; 68f22737-S1 deactivated' })
+  })
+
+  test('comes back from a restart as it was', async () => {
+    const fake = fakeWorld()
+    fake.agent('a2').drain = 'DRAINED'
+
+    const check: Check = { ask: 'agent-registered', node: 'a2', id: '68f22737-S1' }
+    expect(await verdictOf(fake, check)).toMatchObject({ well: true, saw: 'drained, 68f22737-S1' })
+  })
+})
+
+describe('no-deployments', () => {
+  const ask = (fake: FakeWorld) => verdictOf(fake, { ask: 'no-deployments' })
+
+  test('no configuration change is well', async () => {
+    expect(await ask(fakeWorld())).toEqual({ well: true, saw: 'none', wanted: 'no deployment' })
+  })
+
+  test('those under way are counted, their apps named once', async () => {
+    const fake = fakeWorld()
+    fake.marathon.deployments.push({ id: 'd1', affectedApps: ['/web'] }, { id: 'd2', affectedApps: ['/web', '/db'] })
+
+    expect(await ask(fake)).toMatchObject({ well: false, saw: '2 running, for /web, /db' })
+  })
+})
+
+describe('apps-no-worse', () => {
+  const ask = (change: (fake: FakeWorld) => void, before = 0) => {
+    const fake = fakeWorld()
+    change(fake)
+    const baseline = before === 0 ? [] : [{ id: '/web', tasks: before }]
+    return verdictOf(fake, { ask: 'apps-no-worse', node: 'a2', baseline })
+  }
+  const web = (app: Partial<FakeWorld['marathon']['apps'][number]>) => (fake: FakeWorld) =>
+    void Object.assign(fake.marathon, { apps: fake.marathon.apps.map(each => ({ ...each, ...app })) })
+
+  test('an app that lacks a task, and one with an unhealthy task, hold the next agent back', async () => {
+    expect(await ask(web({}))).toMatchObject({ well: true })
+    expect(await ask(web({ tasksRunning: 2 }))).toMatchObject({
+      well: false,
+      saw: '/web lacks 1 of 3',
+      wanted: 'no app lacks more tasks than before',
+    })
+    expect(await ask(web({ tasksUnhealthy: 2 }))).toMatchObject({ well: false })
+  })
+
+  test('what was missing before holds nothing back, more does', async () => {
+    expect(await ask(web({ tasksRunning: 1 }), 2)).toMatchObject({ well: true })
+    expect(await ask(web({ tasksRunning: 0 }), 2)).toMatchObject({
+      well: false,
+      saw: '/web lacks 3 of 3',
+    })
+    const other = { id: '/db', instances: 2, tasksRunning: 1, tasksUnhealthy: 0 }
+    expect(await ask(fake => Object.assign(fake.marathon, { apps: [other] }), 2)).toMatchObject({ well: false })
+  })
+
+  test('a deleted app is no reason to wait, and more tasks than wanted make up for nothing', async () => {
+    expect(await ask(fake => void fake.marathon.apps.pop())).toMatchObject({ well: true })
+    const more = { id: '/more', instances: 1, tasksRunning: 3, tasksUnhealthy: 0 }
+    const less = { id: '/less', instances: 3, tasksRunning: 1, tasksUnhealthy: 0 }
+    expect(await ask(fake => Object.assign(fake.marathon, { apps: [more, less] }))).toMatchObject({ well: false })
+  })
+
+  test('an agent that is down itself is not held back: its apps wait for it', async () => {
+    const verdict = await ask(fake => {
+      web({ tasksRunning: 2 })(fake)
+      fake.agent('a2').active = false
+    })
+
+    expect(verdict).toMatchObject({ well: true, saw: 'not compared: a2 is down and has to come back first' })
+  })
+})
+
+describe('as-before', () => {
+  const baseline = {
+    frameworkId: '68f22737-0001',
+    agents: [
+      { node: 'a1', address: '127.0.0.21', id: '68f22737-S0' },
+      { node: 'a2', address: '127.0.0.22', id: '68f22737-S1' },
+    ],
+    apps: [{ id: '/web', instances: 3, running: 3, unhealthy: 0 }],
+  }
+  const saw = async (change: (fake: FakeWorld) => void) => {
+    const fake = fakeWorld({ agents: 2 })
+    change(fake)
+    const { well, saw } = await verdictOf(fake, { ask: 'as-before', baseline })
+    return well ? `well: ${saw}` : saw
+  }
+
+  test('the same agents and apps are well', async () => {
+    expect(await saw(() => {})).toBe('well: agents: 2, apps: 1')
+  })
+
+  test('an agent that is gone, and one with another id, are told apart', async () => {
+    expect(await saw(fake => void fake.agents.pop())).toBe('agent a2 is gone')
+    expect(await saw(fake => Object.assign(fake.agent('a1'), { active: false }))).toBe('agent a1 is gone')
+    expect(await saw(fake => Object.assign(fake.agent('a1'), { id: 'S9' }))).toBe('agent a1 has a new id')
+  })
+
+  test('an app that is gone, runs less or is less healthy is worse', async () => {
+    const app = (change: Readonly<Record<string, number>>) =>
+      saw(fake => Object.assign(fake.marathon, { apps: fake.marathon.apps.map(app => ({ ...app, ...change })) }))
+
+    expect(await saw(fake => void fake.marathon.apps.pop())).toBe('app /web is gone')
+    expect(await app({ tasksRunning: 2 })).toBe('app /web runs 2 of 3')
+    expect(await app({ tasksUnhealthy: 1 })).toBe('app /web has 1 unhealthy tasks')
+    expect(await app({ tasksRunning: 4, instances: 4 })).toContain('well')
+  })
+
+  test('pods count like apps: an instance that is gone or unhealthy is worse', async () => {
+    const before = { ...baseline, apps: [{ id: '/shop/pod', instances: 2, running: 2, unhealthy: 0 }] }
+    const now = async (...instances: readonly string[]) => {
+      const fake = fakeWorld({ agents: 2 })
+      const spec = { id: '/shop/pod', scaling: { kind: 'fixed', instances: 2 } }
+      fake.marathon.pods = [
+        { id: '/shop/pod', status: 'DEGRADED', spec, instances: instances.map(status => ({ status })) },
+      ]
+      return (await verdictOf(fake, { ask: 'as-before', baseline: before })).saw
+    }
+
+    expect(await now('STABLE', 'STABLE')).toBe('agents: 2, apps: 1')
+    expect(await now('STABLE', 'STAGING')).toBe('app /shop/pod runs 1 of 2')
+    expect(await now('STABLE', 'DEGRADED')).toBe('app /shop/pod has 1 unhealthy tasks')
+  })
+
+  test('a deleted app does not come back by waiting: the remedy is to go on', async () => {
+    const fake = fakeWorld({ agents: 2 })
+    fake.marathon.apps.pop()
+
+    expect(await verdictOf(fake, { ask: 'as-before', baseline })).toMatchObject({
+      remedy: expect.stringContaining('--override GATE'),
+      deleted: ['/web'],
+    })
+  })
+
+  test('another framework id means that the old tasks are orphans', async () => {
+    expect(await saw(fake => Object.assign(fake.marathon, { frameworkId: 'F-9' }))).toBe(
+      "Marathon's framework id is F-9",
+    )
+    expect(await saw(fake => Object.assign(fake.marathon, { frameworkId: null }))).toBe(
+      "Marathon's framework id is none",
+    )
+  })
+
+  test('without a Marathon that leads there is nothing to compare with', async () => {
+    expect(await saw(fake => Object.assign(fake.marathon, { leader: undefined }))).toMatch(/^no Marathon leads; .*502/)
+  })
+})
+
+describe('an agent that a run has lost', () => {
+  const check = { ask: 'agents-registered', wanted: 'all-known' } as const
+  const ask = (world: FakeWorld['world'], excused: Record<'dropped' | 'held', readonly string[]>) =>
+    checkers[check.ask](check, world, new AbortController().signal, false, {
+      dropped: new Set(excused.dropped),
+      held: new Set(excused.held),
+    })
+
+  test('is not waited for once it is gone, though Mesos still lists it as awaited', async () => {
+    const fake = fakeWorld()
+    Object.assign(fake.agent('a2'), { awaited: true })
+    fake.gone.push(fake.agent('a2').id)
+
+    expect((await readAgents(fake.world)).agents).toHaveLength(2)
+    expect(await ask(fake.world, { dropped: ['a2'], held: [] })).toMatchObject({ well: true })
+  })
+
+  test('keeps the name that it has in the plan, if it is removed from the cluster file', async () => {
+    const fake = fakeWorld({ file: { nodes: {} } })
+    fake.agent('a2').active = false
+    const world = { ...fake.world, plannedNames: new Map([[fake.agent('a2').address, 'a2']]) }
+
+    expect(await ask(world, { dropped: [], held: [] })).toMatchObject({ well: false, saw: 'a2 not active' })
+    expect(await ask(world, { dropped: [], held: ['a2'] })).toMatchObject({ well: true })
+  })
+})

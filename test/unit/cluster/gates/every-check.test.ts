@@ -1,0 +1,140 @@
+// Whatever a service does, asking a check ends with a verdict that says what was seen, and never throws.
+import { expect, test } from 'vitest'
+import type { Subtree } from '../../../../src/plan/actions.ts'
+import type { Check } from '../../../../src/plan/checks.ts'
+import type { HttpFault } from '../../../utils/fake-node.ts'
+import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { verdictOf } from './verdict.ts'
+
+const masters = ['m1', 'm2', 'm3']
+const script = { url: 'http://bootstrap/x.sh', sha256: 'ab'.repeat(32), from: '2.1.1', to: '2.2.1' }
+const baseline = { frameworkId: '68f22737-0001', agents: [], apps: [] }
+
+const subtree: Subtree = {
+  source: { store: '/nowhere', backup: 'b', object: 'o', sha256: 'ab'.repeat(32), identity: null },
+  at: null,
+  path: '/p',
+  into: '/p',
+  how: 'merge',
+  removesUpTo: '0x0',
+}
+
+const every: { readonly [K in Check['ask']]: Extract<Check, { ask: K }> } = {
+  'all-serving': { ask: 'all-serving', masters },
+  'one-mesos-leader': { ask: 'one-mesos-leader', masters },
+  'registrar-recovered': { ask: 'registrar-recovered', masters },
+  'zookeeper-quorum': { ask: 'zookeeper-quorum', masters },
+  'zookeeper-at-rest': { ask: 'zookeeper-at-rest', masters },
+  'no-deployments': { ask: 'no-deployments' },
+  'plans-complete': { ask: 'plans-complete', app: '/kafka' },
+  'apps-settled': { ask: 'apps-settled', apps: ['/web'], pods: [] },
+  'gets-traffic': { ask: 'gets-traffic', app: '/web', instances: 1, drained: null, balancers: ['/marathon-lb'] },
+  'operator-agrees': { ask: 'operator-agrees', app: '/web', canary: '/web-next', instances: 1, of: 3 },
+  'agents-registered': { ask: 'agents-registered', wanted: 'all-known' },
+  'one-version': { ask: 'one-version', nodes: masters },
+  'others-are-well': { ask: 'others-are-well', node: 'm1', others: ['m2', 'm3'] },
+  'node-is-well': { ask: 'node-is-well', node: 'm1', role: 'master', version: '2.1.1' },
+  'attributes-kept': { ask: 'attributes-kept', node: 'a1', version: '2.1.1', reinstalls: true },
+  'agent-registered': { ask: 'agent-registered', node: 'a1', id: '68f22737-S0' },
+  'agent-joined': { ask: 'agent-joined', node: 'a1' },
+  'databases-healthy': { ask: 'databases-healthy', masters: ['m1', 'm2'] },
+  'agent-standing': { ask: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'active' },
+  'hosts-ready': { ask: 'hosts-ready', masters },
+  'script-reachable': { ask: 'script-reachable', nodes: masters, script },
+  'store-writable': { ask: 'store-writable', store: '/nowhere' },
+  'backup-fresh': { ask: 'backup-fresh', atMost: 60 },
+  'subtree-as-backup': { ask: 'subtree-as-backup', ...subtree },
+  'apps-no-worse': { ask: 'apps-no-worse', node: 'a1', baseline: [] },
+  'as-before': { ask: 'as-before', baseline },
+  'restored-data-serves': {
+    ask: 'restored-data-serves',
+    what: 'replicated-log',
+    masters,
+    image: 'ab'.repeat(32),
+    sample: [],
+  },
+  'ready-for-swap': { ask: 'ready-for-swap', what: 'zookeeper', masters, version: '2.1.1', room: 1000 },
+  'members-ready': { ask: 'members-ready', members: ['m1'], room: 1 },
+  'others-can-fill': { ask: 'others-can-fill', node: 'm1', others: ['m2', 'm3'] },
+  'member-is-filled': { ask: 'member-is-filled', node: 'm1', others: ['m2', 'm3'] },
+  'service-answers': { ask: 'service-answers', node: 'm1', service: 'marathon', answers: true },
+  'no-running-step': { ask: 'no-running-step', except: 'a1' },
+  'agent-not-awaited': { ask: 'agent-not-awaited', id: '68f22737-S1' },
+  'marathon-answers': { ask: 'marathon-answers' },
+}
+const checks = Object.values(every)
+const ofNoNode: readonly Check['ask'][] = ['store-writable', 'backup-fresh', 'subtree-as-backup']
+
+const allNodes = (fake: FakeWorld, change: (node: ReturnType<FakeWorld['node']>) => void) => {
+  for (const name of [...masters, 'a1', 'a2', 'a3']) change(fake.node(name))
+}
+
+/** Asked only while no quorum serves. */
+const ofNoQuorum: Check['ask'] = 'zookeeper-at-rest'
+/** What a fake node does not have: data that was swapped, or a server without DC/OS (test/unit/cluster/ensemble). */
+const ofRealNodes: readonly Check['ask'][] = ['restored-data-serves', 'ready-for-swap', 'members-ready']
+/** test/unit/operations/frameworks/upgrade.test.ts */
+const ofScheduler: Check['ask'] = 'plans-complete'
+/** test/unit/operations/apps/side-by-side */
+const ofTwoVersions: readonly Check['ask'][] = ['gets-traffic', 'operator-agrees']
+
+test.each(
+  checks.filter(({ ask }) => ![...ofNoNode, ...ofRealNodes, ...ofTwoVersions, ofScheduler, ofNoQuorum].includes(ask)),
+)('$ask is well on a cluster that is well', async check => {
+  expect(await verdictOf(fakeWorld(), check)).toMatchObject({ well: true })
+})
+
+test('a backup from the disks is not well on a cluster that is well', async () => {
+  expect(await verdictOf(fakeWorld(), every['zookeeper-at-rest'])).toMatchObject({
+    well: false,
+    saw: 'ZooKeeper has a quorum again',
+    remedy: 'take a normal backup:  dcosctl backup',
+  })
+})
+
+test.each(checks)('$ask is not well when no node can be reached', async check => {
+  const fake = fakeWorld()
+  allNodes(fake, node => {
+    node.reachable = false
+  })
+
+  const { well, saw, wanted } = await verdictOf(fake, check)
+
+  expect(well).toBe(false)
+  expect(saw).not.toBe('')
+  expect(wanted).not.toBe('')
+})
+
+const askedOverHttp = [
+  every['all-serving'],
+  every['one-mesos-leader'],
+  every['registrar-recovered'],
+  every['no-deployments'],
+  every['agents-registered'],
+  every['agent-registered'],
+  every['others-are-well'],
+  every['as-before'],
+  every['apps-no-worse'],
+]
+const answers: readonly (readonly [HttpFault, RegExp])[] = [
+  ['401', /401: it requires a login/],
+  ['html', /an HTML page, not JSON/],
+  ['307', /with 307/],
+  ['503', /503 "No leader elected"/],
+  ['garbage', /not JSON: "\{\\"slaves\\": \["/],
+  ['closed', / is not running on m\d: nothing listens on port \d+/],
+]
+
+for (const check of askedOverHttp) {
+  test.each(answers)(`${check.ask} names what came instead: %s`, async (fault, said) => {
+    const fake = fakeWorld()
+    allNodes(fake, ({ faults }) => {
+      Object.assign(faults, { mesos: fault, marathon: fault, exhibitor: fault })
+    })
+
+    const { well, saw } = await verdictOf(fake, check)
+
+    expect(well).toBe(false)
+    expect(saw).toMatch(said)
+  })
+}

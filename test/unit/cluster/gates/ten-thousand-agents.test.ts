@@ -1,0 +1,34 @@
+// Simulated: a fake world of ten thousand agents. What is decided from their list never compares each with each.
+
+import { expect, test } from 'vitest'
+import { discoverAgents } from '../../../../src/cluster/discovery/mesos-leader.ts'
+import { rolling } from '../../../../src/plan/words.ts'
+import { choose } from '../../../../src/runs/choose-node.ts'
+import { countWork } from '../../../utils/count-work.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+import { verdictOf } from './verdict.ts'
+
+const patience = { within: 60, every: 5, steady: 0 }
+
+test('with ten thousand simulated agents, half of them down, choosing and counting take a few steps for each', async () => {
+  const fake = fakeWorld({ agents: 10_000 })
+  for (const agent of fake.agents.slice(5_000)) agent.active = false
+  const names = (await discoverAgents(fake.world)).map(({ name }) => name)
+  const options = { order: 'as-listed', atMost: 100, canaries: 0, soak: 0, budget: { failures: 0 }, patience } as const
+  const lanes = names.map(node => ({ node, parts: [] }))
+  const agents = rolling('agents', 'Agents', options, lanes)
+
+  const { result, steps } = await countWork(async () => ({
+    choice: await choose(agents, { waiting: names, underWay: [] }, fake.world),
+    verdict: await verdictOf(fake, { ask: 'agents-registered', wanted: names }),
+  }))
+
+  expect(result.choice).toEqual({
+    wait: 'at most 100 may be down, and a5002, a5003, a5004, a5005, a5006 and 4994 more are',
+  })
+  expect(result.verdict).toMatchObject({
+    well: false,
+    saw: 'a5001, a5002, a5003, a5004, a5005 and 4995 more not active',
+  })
+  expect(steps / names.length).toBeLessThan(100)
+})

@@ -1,0 +1,61 @@
+// What a command says that failed while an upgrade restarts masters.
+import { expect, test } from 'vitest'
+import { DcosctlError } from '../../../../src/base/errors.ts'
+import { toOperatorError } from '../../../../src/cli/operator-error.ts'
+import { PortClosed } from '../../../../src/clients/ssh/errors.ts'
+import { survey } from '../../../../src/cluster/discovery/survey.ts'
+import { explainOutage } from '../../../../src/cluster/lock/explain-outage.ts'
+import { Busy } from '../../../../src/cluster/lock/zookeeper/errors.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+
+const upgrading = async () => {
+  throw new Busy({
+    format: 1,
+    run: '2026-11-27T014500Z-046a',
+    runbook: 'upgrade',
+    cluster: 'aa11bb22-0000-4000-8000-00000000cafe',
+    who: { user: 'ana', host: 'desk', pid: 1 },
+    since: '2026-11-27T01:45:00.000Z',
+    state: 'running',
+    token: 1,
+  })
+}
+const nobody = async () => undefined
+
+const closed = new PortClosed('m2', { what: 'nothing listens on 10.0.0.12:5050 of m2' })
+
+test('names the upgrade that restarts the master, and says when to try again', async () => {
+  const { world } = fakeWorld()
+
+  expect(await explainOutage(world, closed, upgrading)).toMatchObject({
+    code: 'REFUSED',
+    message: expect.stringMatching(/5050 of m2\. .*run 2026-11-27T014500Z-046a \(upgrade\) by ana@desk/),
+    next: ['try again when that run is paused or has ended', 'see how far it is:  dcosctl status'],
+  })
+})
+
+test.each([
+  ['no run is active', closed, nobody],
+  ['the failure is of another kind', new DcosctlError('USAGE', { what: 'no such flag' }), upgrading],
+] as const)('is the failure alone where %s', async (_why, error, atWork) => {
+  expect(await explainOutage(fakeWorld().world, error, atWork)).toBe(error)
+})
+
+test.each([
+  ['not-serving', 'ZooKeeper on m2 has no quorum'],
+  ['silent', 'ZooKeeper on m2 does not answer: the server closed the connection without an answer'],
+] as const)('a ZooKeeper server that is %s is no internal error', async (how, says) => {
+  const fake = fakeWorld()
+  fake.node('m2').zookeeper = how
+
+  const error = await survey(fake.world).catch(toOperatorError)
+
+  expect(error).toMatchObject({ code: 'REFUSED', message: says, next: ['see why:  dcosctl check zookeeper-quorum'] })
+})
+
+test('an error of a node always comes with a next step', () => {
+  expect(toOperatorError(closed)).toMatchObject({
+    message: closed.message,
+    next: ['see what is wrong:  dcosctl check'],
+  })
+})

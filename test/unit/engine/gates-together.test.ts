@@ -1,0 +1,81 @@
+// Gates that follow each other are steady at the same time.
+import { expect, test } from 'vitest'
+import { execute, resume } from '../../../src/engine/engine.ts'
+import type { Verdict } from '../../../src/plan/types.ts'
+import fc from '../../utils/fast-check.ts'
+import { FakeCluster } from './fake-cluster.ts'
+import { gate, plan, stage } from './plans.ts'
+import { type Disk, Workstation } from './workstation.ts'
+
+const names = ['a', 'b', 'c', 'd']
+const patience = { within: 60, every: 5, steady: 10 }
+
+function fourGates(isWell: (gate: string, second: number) => boolean) {
+  const cluster = new FakeCluster(['m1'])
+  const disk: Disk = []
+  const seconds = () => cluster.clock.monotonic() / 1000
+  const answer = async ({ node }: { readonly node: string }): Promise<Verdict> => ({
+    well: isWell(node, seconds()),
+    saw: node,
+    wanted: '',
+  })
+  const portsOf = ({ ports }: Workstation): Workstation['ports'] => ({
+    ...ports,
+    checkers: { ...ports.checkers, 'others-serve': answer },
+  })
+  const first = new Workstation(cluster, disk)
+  const gates = names.map(node => gate(node, { ask: 'others-serve', node }, patience))
+  return {
+    first,
+    seconds,
+    run: () => execute(plan(stage('only', ...gates)), 'run-1', portsOf(first)),
+    async override(part: string) {
+      await first.ports.journal.append([{ event: 'overridden', part, by: 'ops', reason: 'known' }])
+      return resume(first.state, portsOf(new Workstation(cluster, disk)))
+    },
+  }
+}
+
+test('four healthy gates take one steady time, and each passes under its own id', async () => {
+  const { run, seconds, first } = fourGates(() => true)
+
+  expect(await run()).toEqual({ run: 'finished' })
+  expect(seconds()).toBe(10)
+  expect(first.told.flatMap(event => (event.event === 'gate-passed' ? [event.part] : []))).toEqual(names)
+})
+
+test('they end at the first moment when all were healthy for the whole time', async () => {
+  const trouble = fc.record({ gate: fc.constantFrom(...names), round: fc.nat(8) })
+  await fc.assert(
+    fc.asyncProperty(fc.array(trouble, { maxLength: 6 }), async troubles => {
+      const { run, seconds } = fourGates((name, second) =>
+        troubles.every(({ gate, round }) => gate !== name || round * 5 !== second),
+      )
+      let end = 10
+      while (troubles.some(({ round }) => round * 5 <= end && round * 5 >= end - 10)) end += 5
+
+      expect(await run()).toEqual({ run: 'finished' })
+      expect(seconds()).toBe(end)
+    }),
+  )
+})
+
+test('each has its whole time limit, however long the one before it took', async () => {
+  const { run, seconds } = fourGates((name, second) => second >= (name === 'a' ? 50 : 100))
+
+  expect(await run()).toEqual({ run: 'finished' })
+  expect(seconds()).toBe(110)
+})
+
+test('gates that fail in turn pause the run', async () => {
+  const { run } = fourGates((name, second) => name !== (second % 10 === 0 ? 'a' : 'd'))
+
+  expect(await run()).toMatchObject({ run: 'paused', stop: { why: 'gate' } })
+})
+
+test('an override lets one gate pass, and no other', async () => {
+  const { run, override } = fourGates(name => name === 'a' || name === 'c')
+
+  expect(await run()).toMatchObject({ run: 'paused', stop: { part: 'b' } })
+  expect(await override('b')).toMatchObject({ run: 'paused', stop: { part: 'd' } })
+})

@@ -1,0 +1,47 @@
+// The reader of JSON: the same values as JSON.parse, and a line for everything.
+
+import { expect, test } from 'vitest'
+import { locatedJson } from '../../../src/formats/located-json.ts'
+import fc from '../../utils/fast-check.ts'
+
+const mistakeIn = (text: string) => {
+  const located = locatedJson(text)
+  return 'mistakes' in located ? located.mistakes : []
+}
+
+test('reads what JSON.parse reads, and finds each value again', () => {
+  fc.assert(
+    fc.property(fc.dictionary(fc.string(), fc.jsonValue()), value => {
+      const text = JSON.stringify(value, null, 2)
+      const located = locatedJson(text)
+      if ('mistakes' in located) throw new Error(located.mistakes[0]?.says)
+
+      expect(located.value).toEqual(JSON.parse(text))
+      for (const [name, inner] of Object.entries(value)) {
+        const [range, named] = [located.rangeOf([name]), located.nameRangeOf([name])]
+        expect(JSON.parse(text.slice(...(range ?? [])))).toEqual(JSON.parse(JSON.stringify(inner)))
+        expect(JSON.parse(text.slice(...(named ?? [])))).toBe(name)
+      }
+    }),
+  )
+})
+
+test('comments, a comma too many and a byte order mark are no mistakes', () => {
+  const located = locatedJson('\uFEFF{ // one\n  "a": /* "b": */ "// no comment",\n  # two\n  "c": [1, 2,],\n}\n')
+
+  expect(located).toMatchObject({ value: { a: '// no comment', c: [1, 2] } })
+  expect('mistakes' in located || located.lineOf(['c', 1, 'missing'])).toBe(4)
+})
+
+test.each([
+  ['{\n  "a": 1\n  "b": 2\n}', 3, 'expected a comma or } before "'],
+  ['{"a": NaN}', 1, 'expected a value before NaN'],
+  ['{"a": 1, "a": 2}', 1, '"a" is there twice'],
+  ['{"a": "x\n}', 1, 'a closing quote is missing'],
+  ['{"a": [1', 1, 'the file ends where a comma or ] is missing'],
+  ['{"a": 1}\n{"b": 1}', 2, 'expected the end of the file before {'],
+  ['['.repeat(1_000_000), 1, 'there are more than 200 levels of brackets'],
+  ['', 1, 'the file ends where a value is missing'],
+])('%.20s… is refused with a line and a reason', (text, line, says) => {
+  expect(mistakeIn(text)).toEqual([{ line, says }])
+})

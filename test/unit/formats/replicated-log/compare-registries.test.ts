@@ -1,0 +1,56 @@
+// Whether a log of a real standby is as new as the registry that its leader had at that time.
+import { expect, test } from 'vitest'
+import { parseRegistry } from '../../../../src/clients/mesos/registry.ts'
+import { checkLog } from '../../../../src/formats/replicated-log/archive.ts'
+import { behindLeader } from '../../../../src/formats/replicated-log/compare-registries.ts'
+import { type RegistrySummary, summarizeRegistry } from '../../../../src/formats/replicated-log/registry.ts'
+import { fixture, recordedLog } from './fixtures.ts'
+
+async function inLog(name: string): Promise<RegistrySummary> {
+  const verdict = checkLog('replicated_log', await recordedLog(name))
+  const registry = verdict.sound ? verdict.settled.variables.get('registry') : undefined
+  if (!registry) throw new Error(`there is no registry in ${name}`)
+  return summarizeRegistry(registry)
+}
+const atLeader = (name: string) => parseRegistry(JSON.parse(fixture(name).toString()))
+const unasked = () => Promise.reject(new Error('nothing differs, and the leader was asked again'))
+
+test.each([
+  ['replicated_log.tar.gz', 'replicated_log.registry_at_that_time.json'],
+  ['replicated_log_unlearned_tail.tar.gz', 'replicated_log_unlearned_tail.registry_just_after.json'],
+])('%s has what the leader had, and the leader is asked only once', async (log, registry) => {
+  expect(await behindLeader(await inLog(log), atLeader(registry), unasked)).toEqual({ lacks: [], keeps: [] })
+})
+
+test('a log that ends before an agent was marked gone lacks that', async () => {
+  const leader = atLeader('replicated_log_with_holes.registry_of_the_leader.json')
+
+  const { lacks, keeps } = await behindLeader(
+    await inLog('replicated_log_with_holes.tar.gz'),
+    leader,
+    async () => leader,
+  )
+
+  expect(lacks).toContain('dba4a58b-a993-47a2-a587-0463247f015b-S1 marked gone')
+  expect(keeps).toContain('agent 10.77.0.22 (dba4a58b-a993-47a2-a587-0463247f015b-S1)')
+})
+
+test('what changed between the two questions is no fault of the copy, whether it has the change or not', async () => {
+  const copy = await inLog('replicated_log.tar.gz')
+  const [weight = { role: 'batch', weight: 2 }] = copy.weights
+  const other = { ...copy, weights: [{ ...weight, weight: 7 }], maintenance: [] }
+
+  for (const [before, now] of [
+    [copy, other],
+    [other, copy],
+  ] as const)
+    expect(await behindLeader(copy, before, async () => now)).toEqual({ lacks: [], keeps: [] })
+  expect(await behindLeader(copy, other, async () => other)).toEqual({
+    lacks: ['weight 7 of role batch'],
+    keeps: [
+      'weight 2 of role batch',
+      'weight 1.5 of role lab',
+      'maintenance of 127.0.0.22 from 2026-11-21T16:19Z for 3600 s',
+    ],
+  })
+})

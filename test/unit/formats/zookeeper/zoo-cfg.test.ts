@@ -1,0 +1,44 @@
+// zoo.cfg is read as the server reads it.
+import { expect, test } from 'vitest'
+import { parseProperties, serverLines } from '../../../../src/formats/zookeeper/zoo-cfg.ts'
+import fc from '../../../utils/fast-check.ts'
+
+test.each([
+  ['spaces around the sign and behind the value', ' dataDir = /data/zk \t'],
+  ['a colon', 'dataDir: /data/zk'],
+  ['a space alone', 'dataDir /data/zk'],
+  ['line ends of Windows', 'tickTime=1\r\ndataDir=/data/zk\r\n'],
+  ['an earlier value and comments', 'dataDir=/tmp\n# goes on? \\\ndataDir=/data/zk\n!dataDir=/old\n  #dataDir=/old'],
+  ['a continued line', 'dataDir=/data\\\n    /zk'],
+  ['an escaped backslash at the end of the line before', 'a=b\\\\\ndataDir=/data/zk'],
+  ['escapes', 'data\\u0044ir=\\/data/zk'],
+])('a value is found with %s', (_, text) => {
+  expect(parseProperties(text).get('dataDir')).toBe('/data/zk')
+})
+
+test('server lines of every version give host, role and client port, by id', () => {
+  const text = `server.10=[2001:db8::1]:2888:3888;[::]:2184
+server.1=ZK1.example.com:2888:3888
+server.2=zk2\\:2888\\:3888\\:participant;0.0.0.0\\:2182
+server.3=a:2888:3888|b:2889:3889:observer;2183
+serverCnxnFactory=x`
+
+  expect(serverLines(parseProperties(text))).toMatchObject([
+    { id: 1, host: 'zk1.example.com', isObserver: false, written: 'server.1=ZK1.example.com:2888:3888:participant' },
+    { id: 2, host: 'zk2', isObserver: false, clientHost: '0.0.0.0', clientPort: 2182 },
+    { id: 3, host: 'a', isObserver: true, clientPort: 2183, written: expect.stringMatching(/observer;0.0.0.0:2183$/) },
+    { id: 10, host: '[2001:db8::1]', isObserver: false, clientHost: '[::]', clientPort: 2184 },
+  ])
+})
+
+test('whatever stands before an empty line, the server behind it is found', () => {
+  const noise = fc.string({
+    unit: fc.constantFrom('server.1', '=', ':', ';', '\\', '\\u', '\n', '\r', ' ', '#', '[', '2', '\u2028'),
+    maxLength: 40,
+  })
+  fc.assert(
+    fc.property(noise, text => {
+      expect(serverLines(parseProperties(`${text}\n\n\nserver.0=zk:1:2`))[0]).toMatchObject({ id: 0, host: 'zk' })
+    }),
+  )
+})

@@ -1,0 +1,417 @@
+// From what `dcosctl status` saw to what it says first, and suggests. Each row of the table has an example.
+import { expect, test } from 'vitest'
+import { readNodeEvidence, type UnitEvidence } from '../../../src/cluster/dcos/node-evidence.ts'
+import type { ClusterEvidence, LookedAt } from '../../../src/health/causes/cause.ts'
+import { causeIds, diagnose } from '../../../src/health/causes/diagnose.ts'
+import { remediesOf, sayCauses } from '../../../src/health/causes/say-causes.ts'
+import type { Agents, Answer, Apps, MasterRow } from '../../../src/health/cluster-status.ts'
+import fc from '../../utils/fast-check.ts'
+
+const backup = '2026-11-20T020000Z-7f3a'
+const newest = { backup, finished: '2026-11-20T02:00:00Z', host: 'control', limits: [], isOutdated: false }
+const backups = { newest, apps: { backup, count: 2 }, passedOver: [] }
+const names = ['m1', 'm2', 'm3']
+const down = { trouble: 'nothing listens', isDown: true } as const
+const waits = { trouble: 'has no quorum', isDown: true, lacksQuorum: true } as const
+const pending = { trouble: 'no answer yet', isPending: true } as const
+
+const masters = (changes: Record<string, Partial<MasterRow>> = {}): Pick<ClusterEvidence, 'masters'> => ({
+  masters: names.map((name, at) => ({
+    name,
+    address: `127.0.0.1${at}`,
+    leads: [],
+    version: { value: '2.1.1' },
+    zookeeper: { value: at === 0 ? 'leader' : 'follower' },
+    mesos: { value: at === 0 ? 'leader' : 'standby' },
+    marathon: { value: at === 0 ? 'leader' : 'standby' },
+    ...changes[name],
+  })),
+})
+const host = (changes: Partial<LookedAt> = {}, unit: Partial<UnitEvidence> = {}): Answer<LookedAt> => {
+  const units = (['zookeeper', 'mesosMaster', 'marathon', 'agent'] as const).map(
+    (service): UnitEvidence => ({
+      service,
+      is: 'running',
+      seconds: 3600,
+      log: undefined,
+      ...(unit.service === service && unit),
+    }),
+  )
+  return { value: { now: 1, ahead: [0, 1], room: 1e10, full: [], certificates: [], units, ...changes } }
+}
+const nodes = (changes: Record<string, Answer<LookedAt>> = {}): Pick<ClusterEvidence, 'nodes'> => ({
+  nodes: new Map([...names.map(name => [name, host()] as const), ...Object.entries(changes)]),
+})
+const agents = (changes: Partial<Agents> = {}): Pick<ClusterEvidence, 'agents'> => ({
+  agents: {
+    value: {
+      active: 3,
+      inactive: [],
+      deactivated: [],
+      unreachable: [],
+      mesos: {},
+      used: { cpus: 0, memory: 0, disk: 0 },
+      ...changes,
+    },
+  },
+})
+const apps = (changes: Partial<Apps> = {}): Pick<ClusterEvidence, 'apps'> => ({
+  apps: { value: { all: 2, pods: 0, unhealthy: [], deploying: { deployments: 0, apps: [] }, ...changes } },
+})
+const zookeeperOfM2 = (unit: Partial<UnitEvidence>, zookeeper: Answer<string> = down) => ({
+  ...masters({ m2: { zookeeper } }),
+  ...nodes({ m2: host({}, { service: 'zookeeper', ...unit }) }),
+})
+
+const healthy: ClusterEvidence = {
+  cluster: { name: 'orchard', id: 'aa11bb22-0000-4000-8000-00000000cafe' },
+  ...masters(),
+  ...nodes(),
+  ...agents(),
+  ...apps(),
+  lostLogs: [],
+  lock: { value: null },
+  run: undefined,
+  backup: { value: backups },
+  nightly: { value: null },
+  here: { host: 'desk', cron: undefined, hasStore: true },
+  now: new Date('2026-11-20T05:00:00Z'),
+}
+const causes = (changes: Partial<ClusterEvidence>) => diagnose({ ...healthy, ...changes })
+const ids = (changes: Partial<ClusterEvidence>) => causes(changes).map(({ id }) => id)
+const next = (changes: Partial<ClusterEvidence>) => remediesOf(causes(changes)).join('\n')
+
+const foreign = [{ path: '/var/lib/dcos/old backup.tar', bytes: 2 ** 25, owner: 'root' }]
+const full = [{ mount: '/var/lib/dcos', hasZookeeper: true, foreign }]
+const noQuorum = {
+  ...masters({
+    m1: { zookeeper: waits, mesos: down, marathon: down },
+    m2: { zookeeper: down },
+    m3: { zookeeper: down },
+  }),
+  ...nodes({ m2: host({ full }), m3: host({ full }) }),
+  agents: down,
+  apps: down,
+}
+const paused = { run: { says: 'The upgrade is paused.', next: ['continue it:  dcosctl run resume'] } }
+const monday = new Date('2026-11-23T05:00:00Z')
+const oldId = { id: 'S1', since: '2026-11-20T04:00:00Z', host: { node: 'a2', address: '127.0.0.22' }, newId: 'S7' }
+
+const takenBy = { port: 2181, pid: 994, name: 'nc' }
+const owners = { found: 'root', wanted: 'dcos_exhibitor' }
+const corruptLog = nodes({
+  m2: host(
+    {},
+    { service: 'mesosMaster', is: 'restarting', log: 'Failed to recover the log: Corruption: 1 missing files' },
+  ),
+})
+const hadThreeApps = { backup: { value: { ...backups, appsBefore: { backup: 'OLD', count: 3 } } } }
+
+const examples: Record<string, readonly [evidence: Partial<ClusterEvidence>, says: string, next: string]> = {
+  run: [paused, 'is paused', 'dcosctl run resume'],
+  'zookeeper-disk-full': [
+    noQuorum,
+    "full on m2 and m3. Not ZooKeeper's on m2: old backup.tar (32.0 MiB, root)",
+    "dcosctl node exec m3 --sudo -- mv --backup=numbered -t /root '/var/lib/dcos/old backup.tar'",
+  ],
+  'disk-full': [
+    nodes({ a4: host({ full: [{ mount: '/var/lib/mesos', hasZookeeper: false, foreign: [] }] }) }),
+    '/var/lib/mesos on a4 is full',
+    'dcosctl disk a4 --prune',
+  ],
+  frozen: [zookeeperOfM2({ is: 'frozen' }), 'ZooKeeper on m2 is frozen', 'restart it:  dcosctl node'],
+  'no-login': [
+    nodes({ a2: { trouble: 'the host key of a2 changed', noLogin: ['compare it'] } }),
+    'The host key of a2',
+    'compare it',
+  ],
+  clock: [nodes({ m3: host({ ahead: [301, 302] }) }), 'The clock of m3 is 300 s off', 'exec m3 --sudo -- timedatectl'],
+  'certificate-expired': [
+    nodes({ m1: host({ certificates: [{ path: '/ca.crt', until: '2026-11-19T12:00:00Z' }] }) }),
+    '/ca.crt on m1 expired at 2026-11-19 12:00 UTC',
+    'renewed',
+  ],
+  'zookeeper-damaged': [
+    zookeeperOfM2({ log: 'Unable to load database on disk' }),
+    "can't read its files",
+    '--only zookeeper --node m2',
+  ],
+  stopped: [zookeeperOfM2({ is: 'stopped' }), 'stopped since 2026-11-20 04:00 UTC', 'start it:  dcosctl node'],
+  failing: [
+    {
+      ...masters({ m3: { marathon: down } }),
+      ...nodes({ m3: host({}, { service: 'marathon', is: 'restarting', log: 'Migration is already in progress' }) }),
+    },
+    'Marathon on m3 fails each time it starts: "Migration is',
+    'dcosctl node logs m3 --unit dcos-marathon',
+  ],
+  'port-taken': [
+    zookeeperOfM2({ takenBy, log: 'Address already in use' }),
+    'process 994 (nc) has its port 2181',
+    'm2 --sudo -- kill 994',
+  ],
+  'wrong-owner': [
+    zookeeperOfM2({ owners, seconds: 6, log: 'Cannot write to data directory' }),
+    'some belong to root',
+    'm2 --sudo -- chown -R',
+  ],
+  'replicated-log-damaged': [
+    { ...masters({ m2: { mesos: down } }), ...corruptLog },
+    "on m2 can't read its replicated log",
+    '--only replicated-log --node m2',
+  ],
+  'agent-cut-off': [
+    { ...agents({ inactive: ['a1'] }), ...nodes({ a1: host() }) },
+    'on a1 runs, but Mesos has lost it',
+    "exec a1 m1 m2 m3 --sudo -- 'ip route",
+  ],
+  'apps-lost-earlier': [hadThreeApps, '2 of the 3 apps that it had in backup OLD', 'backup diff OLD'],
+  starting: [zookeeperOfM2({ seconds: 12 }), 'was started 12 s ago', 'wait a minute'],
+  hung: [zookeeperOfM2({}, { ...down, isSilent: true }), 'runs, but does not answer', 'restart it'],
+  'zookeeper-cut-off': [zookeeperOfM2({}, waits), 'ports 2888 and 3888', 'node logs m2'],
+  'replicated-logs-lost': [
+    { lostLogs: ['m1', 'm2'] },
+    'm1 and m2 have no replicated log',
+    'dcosctl restore latest --only replicated-log',
+  ],
+  'agent-refused': [
+    agents({ refusals: [{ node: 'a2', why: 'Mesos refuses a2', remedy: 'let it join' }] }),
+    'Mesos refuses a2',
+    'let it join',
+  ],
+  'agent-replaced': [agents({ unreachable: [oldId] }), 'a2 has the new id S7', 'dcosctl agent forget S1'],
+  'no-answer-yet': [masters({ m2: { zookeeper: pending } }), 'm2 has not answered yet', ''],
+  unexplained: [agents({ inactive: ['a1'] }), 'connection to a1', 'dcosctl check'],
+  'half-upgraded': [masters({ m1: { version: { value: '2.2.1' } } }), '2.1.1 and 2.2.1', 'dcosctl upgrade'],
+  // No backup is suggested, which would lack them.
+  'apps-lost': [{ ...apps({ all: 1 }), now: monday }, '1 of the 2 apps', `dcosctl restore ${backup} --only marathon`],
+  'apps-unhealthy': [apps({ unhealthy: ['/web'] }), '/web', `dcosctl backup diff ${backup}`],
+  'deployment-stuck': [
+    apps({
+      stuck: [
+        {
+          id: 'd1',
+          since: '2026-11-19T14:07:00Z',
+          apps: ['/web'],
+          why: '/web waits for memory',
+          lastGoodBackup: 'OLD',
+        },
+      ],
+    }),
+    'stuck since 2026-11-19 14:07 UTC: /web waits for memory. The last backup before it is OLD.',
+    'dcosctl apps cancel d1',
+  ],
+  'members-disagree': [
+    {
+      compared: {
+        groups: [['m1', 'm3'], ['m2']],
+        hasMajority: true,
+        differences: ['m2 has 5 znodes fewer'],
+        notCompared: [],
+        leader: 'm1',
+        serving: [],
+      },
+    },
+    'm2 has 5 znodes fewer',
+    'restore --only zookeeper --node m2',
+  ],
+  'znodes-lost': [
+    { znodes: 1582, backup: { value: { ...backups, newest: { ...newest, znodes: 3095 } } } },
+    'it had 3095',
+    `backup diff ${backup}`,
+  ],
+  'backup-shrunk': [
+    { backup: { value: { ...backups, shrunk: { before: 'OLD', says: '2 apps, 9 in OLD' } } } },
+    '9 in OLD',
+    'backup diff OLD',
+  ],
+  'backup-failed': [
+    { lastTry: { at: '2026-11-20T04:00:00Z', exit: 4, code: 'FAILED', what: 'The disk is read-only' } },
+    'read-only',
+    'dcosctl backup',
+  ],
+  'agent-twice': [agents({ inactive: ['a2'], twice: ['a2'] }), 'a2 has a new id', 'wait'],
+  'store-unusable': [{ backup: { trouble: 'S3 refuses the key' } }, 'S3 refuses the key', 'dcosctl backup'],
+  'backup-missing': [
+    { now: monday },
+    'No backup since 2026-11-20 02:00 UTC',
+    'dcosctl backup\nthen on control, see why',
+  ],
+  'backup-unusable': [
+    { backup: { value: { ...backups, passedOver: [{ backup: 'B', why: 'damaged' }] } } },
+    'damaged',
+    'backup list',
+  ],
+  'step-running': [
+    {
+      ...zookeeperOfM2({ is: 'stopped' }),
+      steps: [
+        { node: 'm2', run: 'r1', part: 'masters/m2/upgrade', unit: 'u', since: 1, ageSeconds: 900, silentSeconds: 600 },
+      ],
+    },
+    'masters/m2/upgrade of run r1 still runs on m2 after 15 min, and has printed nothing for 10 min',
+    'systemctl stop dcosctl-r1-masters_2fm2_2fupgrade.service',
+  ],
+  'agents-behind': [
+    { behind: [{ node: 'a4', version: '2.0.6', ofMasters: '2.1.1' }] },
+    'a4 runs DC/OS 2.0.6, and the masters 2.1.1',
+    'dcosctl upgrade',
+  ],
+  'backup-lost': [
+    { stores: { value: [{ name: 'main', problem: { kind: 'lost', says: 'Is it mounted?', next: ['mount it'] } }] } },
+    'Is it mounted?',
+    'mount it',
+  ],
+  'copy-missing': [
+    {
+      stores: {
+        value: [{ name: 'offsite', problem: { kind: 'unreachable', says: 'No bucket', next: ['create it'] } }],
+      },
+    },
+    'No bucket',
+    'create it',
+  ],
+  'schedule-broken': [
+    { nightly: { value: { cron: '', problems: ['no cron runs'] } } },
+    'no cron runs',
+    'schedule show',
+  ],
+}
+
+test('a healthy cluster with a backup of last night has no cause', () => {
+  expect(causes({})).toEqual([])
+})
+
+test('every row has an example', () => {
+  expect(new Set(Object.keys(examples))).toEqual(causeIds)
+})
+
+test.each(Object.entries(examples))('%s is the one cause of all its symptoms', (id, [evidence, says, suggests]) => {
+  expect(causes(evidence)).toMatchObject([{ id, says: expect.stringContaining(says) }])
+  expect(next(evidence)).toContain(suggests)
+})
+
+test('the master that only waits for the others is left alone', () => {
+  expect(next(noQuorum)).not.toContain('m1')
+  expect(next(noQuorum)).toMatch(/then look again: {2}dcosctl status$/)
+})
+
+test('what was not looked at, or has a fault of its own, is not explained away', () => {
+  const withM1 = (m1: Answer<LookedAt>) => ({ ...noQuorum, nodes: new Map([...noQuorum.nodes, ['m1', m1]]) })
+
+  expect(ids(withM1({ trouble: 'the script failed' }))).toContain('unexplained')
+  expect(ids(withM1(host({}, { service: 'marathon', is: 'stopped' })))).toEqual(['zookeeper-disk-full', 'stopped'])
+  expect(ids(masters({ m3: { mesos: { value: 'standby, not recovered' } } }))).toEqual(['unexplained'])
+  expect(ids({ apps: { trouble: 'Marathon does not answer' } })).toEqual(['unexplained'])
+})
+
+test('nobody is told to start a service that a run has stopped, or may have', () => {
+  const stopped = zookeeperOfM2({ is: 'stopped' })
+
+  expect(next({ ...stopped, ...paused })).toBe('continue it:  dcosctl run resume')
+  expect(next({ ...stopped, lock: pending })).toBe('')
+})
+
+test('a server is rebuilt only if it reports damage, and all others are known to serve', () => {
+  const damaged = zookeeperOfM2({ log: 'CRC check failed' })
+
+  expect(next(zookeeperOfM2({ log: 'Address already in use' }))).not.toContain('restore')
+  expect(
+    next({ ...damaged, ...masters({ m2: { zookeeper: down }, m3: { zookeeper: { trouble: 'no login' } } }) }),
+  ).not.toContain('--node')
+})
+
+test('a replicated log is emptied only if all other masters are known to have theirs', () => {
+  for (const mesos of [down, pending, { value: 'standby, not recovered' }])
+    expect(next({ ...corruptLog, ...masters({ m2: { mesos: down }, m3: { mesos } }) })).not.toContain('restore')
+})
+
+test("no process is ended and no owner changed unless the service's log complains of them", () => {
+  expect(ids(zookeeperOfM2({ takenBy, owners, log: 'OutOfMemoryError' }))).toEqual(['failing'])
+})
+
+test('nobody is told to end systemd, which holds the ports of socket units', () => {
+  const holder = (line: string) =>
+    readNodeEvidence(`unit dcos-exhibitor=ActiveState=active\ntaken dcos-exhibitor=${line}`).units[0]?.takenBy
+
+  expect(holder('2181 994 nc')).toEqual(takenBy)
+  expect(holder('2181 1 systemd')).toBeUndefined()
+})
+
+test('nobody is told to wait for a ZooKeeper whose error does not pass', () => {
+  expect(ids(zookeeperOfM2({ seconds: 6, log: 'Read-only file system' }))).toEqual(['failing'])
+  expect(ids(zookeeperOfM2({ seconds: 6, log: 'ConnectException: Connection refused' }))).toEqual(['starting'])
+})
+
+test('apps that the newest backup lacks are no cause once they are back, and hide no missing backup', () => {
+  expect(ids({ ...hadThreeApps, ...apps({ all: 3 }) })).toEqual([])
+  expect(ids({ ...hadThreeApps, now: monday })).toEqual(['apps-lost-earlier', 'backup-missing'])
+})
+
+test("the control host's own wrong clock blames no node", () => {
+  expect(ids(nodes(Object.fromEntries(names.map(name => [name, host({ ahead: [900, 901] })]))))).toEqual([])
+})
+
+test('a Marathon without any app gets its znodes while it is stopped: so it finds its tasks again', () => {
+  expect(next(apps({ all: 0 })).split('\n')).toEqual([
+    'unless they were meant to go, stop Marathon:  dcosctl node exec m1 m2 m3 --sudo -- systemctl stop dcos-marathon',
+    `then restore its znodes:  dcosctl restore ${backup} --only path:/marathon --how overwrite`,
+    'then start it:  dcosctl node exec m1 m2 m3 --sudo -- systemctl start dcos-marathon',
+  ])
+})
+
+test('a backup is missing when two that were due are', () => {
+  const here = { ...healthy.here, cron: '0 2 * * 1-5' }
+
+  expect(ids({ here, now: monday })).toEqual([])
+  expect(ids({ here, now: new Date('2026-11-24T05:00:00Z') })).toEqual(['backup-missing'])
+})
+
+test('after a damaged backup a new one is suggested, but not while it would lack apps or hide a lost store', () => {
+  const damaged = { backup: { value: { ...backups, passedOver: [{ backup: 'B', why: 'damaged' }] } } }
+  const takesBackup = /dcosctl backup$/gm
+
+  expect(next(damaged).match(takesBackup)).toHaveLength(1)
+  expect(next({ ...damaged, now: monday }).match(takesBackup)).toHaveLength(1)
+  expect(next({ ...damaged, ...apps({ all: 1 }) })).not.toMatch(takesBackup)
+  expect(next({ ...damaged, ...examples['backup-lost']?.[0] })).not.toMatch(takesBackup)
+})
+
+test('a store is suggested if there is none, and a schedule if there is none', () => {
+  expect(next({ backup: { trouble: 'no store' }, here: { ...healthy.here, hasStore: false } })).toContain('store: {')
+  expect(next({ backup: { value: { newest: null, apps: null, passedOver: [] } } })).toContain('backup schedule --cron')
+})
+
+test('many agents with one fault take four lines', () => {
+  const refused = Array.from({ length: 40 }, (_, at) => [`a${at}`, { trouble: `a${at} refuses`, noLogin: [] }])
+
+  expect(sayCauses(causes(nodes(Object.fromEntries(refused)))).slice(3)).toEqual([
+    'And 37 more like that; --json lists them.',
+  ])
+})
+
+test('whatever a node answers, its silent ZooKeeper gets a cause and a next step', () => {
+  const name = fc.constantFrom(
+    'now',
+    'uptime',
+    'room',
+    'full /',
+    'zookeeper /',
+    'foreign /',
+    'certificate /',
+    'unit dcos-exhibitor',
+    'log dcos-exhibitor',
+    'taken dcos-exhibitor',
+    'owner dcos-exhibitor',
+  )
+  const text = fc.oneof(
+    fc.string(),
+    fc.constantFrom('999999999999999', '5 root /a', 'ActiveState=failed InactiveEnterTimestampMonotonic=1'),
+  )
+  fc.assert(
+    fc.property(fc.array(fc.tuple(name, text)), lines => {
+      const value = readNodeEvidence(lines.map(line => line.join('=')).join('\n'))
+      expect(next({ ...masters({ m2: { zookeeper: down } }), ...nodes({ m2: { value } }) })).toContain('dcosctl ')
+    }),
+  )
+})

@@ -1,0 +1,227 @@
+// A cluster as the health checks observe it: healthy until a test says otherwise. Nothing in it is a real service.
+
+import type { App } from '../../../src/clients/marathon/marathon.ts'
+import type { AgentInBrief } from '../../../src/clients/mesos/cluster-in-brief.ts'
+import { parseMntr } from '../../../src/clients/zookeeper/session/four-letter.ts'
+import type { NodeHost } from '../../../src/cluster/dcos/node-host.ts'
+import { zookeeperTransactions } from '../../../src/cluster/dcos/service-data.ts'
+import type { Observed } from '../../../src/health/observed.ts'
+import type { Manifest } from '../../../src/store/manifest.ts'
+import { fakeWorld } from '../../utils/fake-world.ts'
+import { contentOf } from '../store/content-of.ts'
+import { assessed } from '../store/list-backups.ts'
+
+/** What a test says of the cluster: answers of real servers, shortened. */
+export interface Seen extends Omit<Answers, 'masterHosts'> {
+  readonly mntr: Readonly<Record<string, string | number>>
+  readonly metrics: Readonly<Record<string, number>>
+  readonly flags: Readonly<Record<string, string>>
+  readonly host: NodeHost
+  readonly hostTrouble?: string
+  readonly stepProblem?: string
+  /** Versions of Docker, a master each. */
+  readonly dockers?: readonly string[]
+  readonly agents: readonly AgentInBrief[]
+  readonly lostFrameworks: readonly string[]
+  readonly certificate: Date | string
+  readonly backup: Manifest | undefined
+  readonly backupBefore?: Manifest
+}
+type Plain =
+  | 'apps'
+  | 'deployments'
+  | 'queued'
+  | 'rolesInUse'
+  | 'answeringAnybody'
+  | 'backupPlace'
+  | 'damagedBackups'
+  | 'stores'
+  | 'nightly'
+type Answers = { readonly [K in Plain]: Awaited<ReturnType<Observed[K]>> } & Pick<Observed, 'masters' | 'past'>
+
+const now = Date.parse('2026-11-20T03:00:00Z')
+export const ago = (minutes: number): Date => new Date(now - minutes * 60_000)
+export const inDays = (days: number): Date => new Date(now + days * 86_400_000)
+
+export const agent = (hostname: string, cpus: number): AgentInBrief => ({
+  hostname,
+  attributes: ['rack'],
+  deactivated: false,
+  has: { cpus: 4, mem: 15_360, disk: 100_000 },
+  uses: { cpus, mem: 512, disk: 0 },
+  reserved: { slave_public: { cpus: 3, mem: 15_000, disk: 0 }, kafka: { cpus: 1, mem: 2048, disk: 0 } },
+})
+
+export const app = (more: Partial<App> = {}): App => ({
+  id: '/web',
+  instances: 3,
+  tasksRunning: 3,
+  tasksUnhealthy: 0,
+  images: ['registry.example/web:1.2.3'],
+  ...more,
+})
+
+export const disk = { kib: 100_000_000, freeKib: 40_000_000 }
+
+export const object = (name: string, kind: string, facts = {}) => ({
+  name,
+  bytes: 1,
+  sha256: '0'.repeat(64),
+  plainBytes: 1,
+  plainSha256: '0'.repeat(64),
+  level: 'stored' as const,
+  content: contentOf(kind, facts),
+})
+
+export const manifestOf = (more: Partial<Manifest> = {}, apps = 12): Manifest => ({
+  format: 'dcosctl-backup',
+  version: 1,
+  backup: '2026-11-20T020000Z-7f3a',
+  dcosctl: '0.1.0',
+  host: 'control',
+  cluster: { name: 'orchard', id: 'aa11bb22' },
+  started: '2026-11-20T02:00:00Z',
+  finished: '2026-11-20T02:01:00Z',
+  way: 'files',
+  encryption: 'age',
+  levels: { decoded: true, stored: true },
+  objects: [
+    object('zookeeper/m2.tar.zst', 'zookeeper-files', {
+      znodesInSnapshot: 4000,
+      largestZnode: { path: '/marathon/state/group/1/root', bytes: 61_440 },
+    }),
+    object('mesos/m2.tar.zst', 'replicated-logs'),
+    object('marathon/groups.json.zst', 'marathon-groups', { apps }),
+  ],
+  absent: [{ what: 'etcd', why: 'this cluster has none (there is no dcos-etcdctl)' }],
+  sums: '0'.repeat(64),
+  ...more,
+})
+
+export const healthy: Seen = {
+  masters: ['m1', 'm2', 'm3', 'm4', 'm5'],
+  mntr: {
+    zk_version: '3.4.14-4c25d48',
+    zk_server_state: 'leader',
+    zk_avg_latency: 1,
+    zk_max_latency: 40,
+    zk_min_latency: 0,
+    zk_outstanding_requests: 0,
+    zk_znode_count: 4211,
+    zk_approximate_data_size: 812_331,
+    zk_open_file_descriptor_count: 60,
+    zk_max_file_descriptor_count: 4096,
+    zk_synced_followers: 4,
+    zk_pending_syncs: 0,
+    zk_watch_count: 300,
+    zk_num_alive_connections: 40,
+  },
+  metrics: {
+    'master/elected': 1,
+    'master/uptime_secs': 86_400,
+    'master/tasks_failed': 12,
+    'master/tasks_lost': 0,
+    'master/slaves_connected': 60,
+    'master/slaves_disconnected': 0,
+    'master/slaves_unreachable': 0,
+    'overlay/master/log/recovered': 1,
+  },
+  flags: { quorum: '3', authenticate_http_readwrite: 'true', authorizers: 'com_mesosphere_dcos_SecurityAuthorizer' },
+  host: {
+    brokenSwap: undefined,
+    reboots: [],
+    systemd: 219,
+    clock: { isInSync: true, says: 'in sync' },
+    os: 'centos',
+    memoryKib: 16 * 1024 * 1024,
+    swappedKib: 0,
+    version: '2.1.1',
+    noexec: [],
+    hasIpset: true,
+    lacksIpv6: false,
+    hasIpv6: true,
+    kernel: '3.10.0-1160.el7.x86_64',
+    mode: 'strict',
+    mesosStarts: 0,
+    slowSyncs: 0,
+    tooLarge: 0,
+    outOfMemory: 0,
+    blocked: 0,
+    kernelMemory: 0,
+    disks: [
+      { folder: '/', mount: '/', ...disk },
+      { folder: zookeeperTransactions, mount: '/var/lib/dcos', ...disk },
+    ],
+    authorities: [{ subject: 'CN=DC/OS', until: inDays(3000) }],
+    hasUsualPassword: false,
+    updates: [],
+    unwanted: [],
+    docker: '19.03.13',
+    isDockerHeld: true,
+    dockerAnswers: true,
+    readable: [],
+    iamRanges: 0,
+    trips: Object.fromEntries([11, 12, 13, 14, 15].map(last => [`127.0.0.${last}`, 0.31])),
+    starts: { 'dcos-marathon': { last: 9_000_000, restarts: 4 } },
+  },
+  agents: [agent('127.0.0.21', 1), agent('127.0.0.22', 2), agent('127.0.0.23', 1)],
+  lostFrameworks: [],
+  rolesInUse: new Set(['kafka']),
+  certificate: inDays(400),
+  apps: [app()],
+  deployments: [],
+  queued: [{ id: '/new', since: ago(1), waits: 'for-offers' }],
+  backup: manifestOf(),
+  damagedBackups: [],
+  backupPlace: { saw: 's3://backups keeps versions of what is deleted' },
+  stores: [{ name: 'main', newest: null, problem: null }],
+  nightly: { cron: '0 2 * * *', problems: [] },
+  answeringAnybody: [],
+  past: [],
+}
+
+export function observed(seen: Seen): Observed {
+  const { masters, mntr, metrics, flags, host, hostTrouble, agents, lostFrameworks, certificate, backup } = seen
+  const text = Object.entries(mntr).map(([key, value]) => `${key}\t${value}\n`)
+  const ofEach = <T>(value: T) => masters.map(node => ({ node, value }))
+  const hostsOf = (nodes: readonly string[]) =>
+    nodes.map((node, at) =>
+      hostTrouble === undefined
+        ? { node, value: { ...host, docker: seen.dockers?.[at] ?? host.docker } }
+        : { node, trouble: hostTrouble },
+    )
+  return {
+    world: fakeWorld({ masters: 5 }).world,
+    masters,
+    servers: async () => ofEach({ mode: 'follower', zxid: 1n, version: '3.4.14', znodes: Number(mntr.zk_znode_count) }),
+    memberHosts: async () => [],
+    zookeeper: async () => ofEach(parseMntr(text.join(''))),
+    mesos: async () => ofEach(metrics),
+    mesosFlags: async () => flags,
+    inBrief: async () => ({ agents, lostFrameworks }),
+    rolesInUse: async () => seen.rolesInUse,
+    masterHosts: async () => hostsOf(masters),
+    nodeHosts: async () => ({ hosts: hostsOf([...masters, ...agents.map(({ hostname }) => hostname)]) }),
+    stepProblems: async () => ({ problems: ofEach(seen.stepProblem) }),
+    certificates: async () => ofEach(certificate),
+    apps: async () => seen.apps,
+    deployments: async () => seen.deployments,
+    queued: async () => seen.queued,
+    newestBackups: async () => [backup ?? [], seen.backupBefore ?? []].flat().map(one => assessed(one)),
+    damagedBackups: async () => seen.damagedBackups,
+    stores: async () => seen.stores,
+    nightly: async () => seen.nightly,
+    deletedBackupsHint: async () => undefined,
+    backupPlace: async () => seen.backupPlace,
+    answeringAnybody: async () => seen.answeringAnybody,
+    now,
+    past: seen.past,
+    period: 86_400,
+    gate: async check => {
+      if (check.ask === 'agents-registered') return { well: false, saw: 'a2 not active', wanted: '3 active' }
+      if (check.ask !== 'backup-fresh') throw new Error('gates have tests of their own')
+      const known = { saw: backup?.backup ?? 'no backup', wanted: `a backup at most ${check.atMost} s old` }
+      return backup ? { well: true, ...known } : { well: false, ...known, remedy: 'take a backup:  dcosctl backup' }
+    },
+  }
+}

@@ -1,0 +1,97 @@
+// The whole production checklist, asked of a fake cluster as `dcosctl check --all` asks it.
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { runHealthChecks, selectChecks } from '../../../src/health/check.ts'
+import { healthChecks } from '../../../src/health/checks/index.ts'
+import { backupWriter } from '../../../src/store/backup-writer.ts'
+import { once } from '../../../src/store/bytes.ts'
+import { directoryStore } from '../../../src/store/directory.ts'
+import { type FakeWorld, fakeWorld } from '../../utils/fake-world.ts'
+import { scratch } from '../../utils/scratch.ts'
+import { ownKey } from '../../utils/signing.ts'
+import { contentOf } from '../store/content-of.ts'
+import { circumstances } from '../store/sample-backup.ts'
+
+/** Without earlier numbers, trends are not asked. */
+const checklist = healthChecks.filter(({ overTime, onRequest }) => !overTime && !onRequest)
+
+const findings = async ({ world }: FakeWorld) =>
+  (await runHealthChecks(world, checklist)).flatMap(({ id, healthy, severity, saw }) =>
+    healthy ? [] : [`${severity} ${id}: ${saw}`],
+  )
+
+test('a healthy cluster has only findings that are true of it', async () => {
+  expect(await findings(fakeWorld({ store: directoryStore(scratch()) }))).toMatchInlineSnapshot(`
+    [
+      "warning number-of-masters: 3 masters",
+      "note znode-size: can't tell: there is no backup that says it",
+      "warning backup-fresh: no backup",
+      "note backup-complete: there is no backup",
+      "note replicated-logs-whole: there is no backup",
+      "note backup-shrunk: there is no backup",
+      "note znodes-lost: there is no backup",
+      "note backup-encrypted: there is no backup",
+      "warning certificate: m1, m2, m3: nothing listens on port 443",
+    ]
+  `)
+})
+
+test('a damaged backup is an error, although an older one is good, until there is a newer one', async () => {
+  const root = scratch()
+  const store = directoryStore(root)
+  const fake = fakeWorld({ store })
+  const { cluster } = fake.world.file
+  const take = async (backup: string) => {
+    const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack: true, signedBy: ownKey })
+    await writer.object('mesos/state.json', once(Buffer.from('{}')), () => contentOf('mesos-state'))
+    await writer.commit(circumstances)
+  }
+  const ask = async () => (await runHealthChecks(fake.world, selectChecks('backup-intact', false)))[0]
+  await take('2026-11-18T020000Z-1111')
+  await take('2026-11-19T020000Z-2222')
+
+  await writeFile(join(root, cluster.name, '2026-11-19T020000Z-2222', 'manifest.json'), '{"format": ')
+  expect(await ask()).toMatchObject({
+    severity: 'error',
+    healthy: false,
+    saw: expect.stringMatching(/^damaged: 2026-11-19T020000Z-2222 \(its manifest is damaged/),
+  })
+
+  await take('2026-11-20T020000Z-3333')
+  expect(await ask()).toMatchObject({ healthy: true })
+})
+
+test('of thousands of agents only a few are logged in to', async () => {
+  const fake = fakeWorld({ agents: 2000 })
+  const asked = new Set<string>()
+  const hosts = {
+    ...fake.world.hosts,
+    host: (name: string) => {
+      asked.add(name)
+      return fake.world.hosts.host(name)
+    },
+  }
+
+  const [verdict] = await runHealthChecks({ ...fake.world, hosts }, selectChecks('one-version', false))
+
+  expect(verdict).toMatchObject({ healthy: true, saw: '2.1.1 on 53 of 53 nodes; 1950 more agents not checked' })
+  expect(asked.size).toBe(53)
+})
+
+test('a master that is down is a finding of few checks, not of all', async () => {
+  const before = await findings(fakeWorld({ store: directoryStore(scratch()) }))
+  const fake = fakeWorld({ store: directoryStore(scratch()) })
+  fake.node('m3').reachable = false
+
+  expect((await findings(fake)).filter(finding => !before.includes(finding))).toMatchInlineSnapshot(`
+    [
+      "error zookeeper-quorum: m3 can't be checked (m3 can't be reached: no route to host)",
+      "error one-mesos-leader: m3 can't be reached: no route to host",
+      "error registrar-recovered: m3 can't be checked: m3 can't be reached: no route to host",
+      "error one-version: m3 can't be checked: m3 can't be reached: no route to host",
+      "error hosts-answer: m3: can't be reached: no route to host",
+      "warning certificate: m1, m2: nothing listens on port 443",
+    ]
+  `)
+})

@@ -1,0 +1,205 @@
+// Apply and restore, from plan to last step, against the simulated Marathon.
+// @module-tag slow
+
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import type { World } from '../../../../../src/cluster/context/world.ts'
+import { noDeployments } from '../../../../../src/cluster/gates/no-deployments.ts'
+import { planApply } from '../../../../../src/operations/apps/apply.ts'
+import { putGroup, removeGroup } from '../../../../../src/operations/apps/deploy/change-group.ts'
+import { putApp } from '../../../../../src/operations/apps/deploy/put-app.ts'
+import { removeApp } from '../../../../../src/operations/apps/deploy/remove-app.ts'
+import { scaleApp } from '../../../../../src/operations/apps/deploy/scale-app.ts'
+import { whenItFits } from '../../../../../src/operations/apps/deploy/when-it-fits.ts'
+import { planMarathon } from '../../../../../src/operations/restore/plan-marathon.ts'
+import type { DcosPlan } from '../../../../../src/plan/dcos-plan.ts'
+import type { RestoreMode } from '../../../../../src/plan/types.ts'
+import { fakeWorld } from '../../../../utils/fake-world.ts'
+import { scratch } from '../../../../utils/scratch.ts'
+import { exceptionsOf } from '../../../clients/marathon/exceptions.ts'
+import { SimulatedMarathon } from '../../../clients/marathon/in-process.ts'
+import { accepted } from '../../../clients/marathon/recordings.ts'
+import { backupWith, contextOf } from '../../restore/restore-backup.ts'
+
+const stepsOf = ({ stages }: DcosPlan) => stages.flatMap(({ parts }) => parts.filter(part => part.kind === 'step'))
+const titlesOf = (plan: DcosPlan) => stepsOf(plan).map(({ title }) => title)
+
+async function run(plan: DcosPlan, world: World, context = contextOf(), within = 30): Promise<void> {
+  for (const { action } of stepsOf(plan)) {
+    if (action.do === 'put-app') await whenItFits(putApp).perform({ ...action, within }, world, context)
+    if (action.do === 'remove-app') await removeApp.perform(action, world, context)
+    if (action.do === 'put-group') await putGroup.perform(action, world, context)
+    if (action.do === 'remove-group') await removeGroup.perform(action, world, context)
+  }
+}
+
+function cluster(marathon = new SimulatedMarathon()) {
+  const world = marathon.within(fakeWorld().world)
+  const plan = async (definition: unknown) => {
+    const file = join(scratch(), 'app.json')
+    await writeFile(file, JSON.stringify(definition))
+    return planApply(world, [file], {})
+  }
+  return { marathon, world, plan, apply: async (definition: unknown) => run(await plan(definition), world) }
+}
+
+async function restoring(from: SimulatedMarathon, into: SimulatedMarathon, how: RestoreMode, group = '/') {
+  const { store, manifest } = await backupWith({
+    'marathon/groups.json': (await from.call('GET', '/v2/groups')).answer,
+  })
+  const world = into.within(fakeWorld({ store }).world)
+  const options = {
+    only: { what: 'marathon', group },
+    how,
+    at: undefined,
+    into: undefined,
+    node: undefined,
+    identity: undefined,
+    accepted: [],
+  } as const
+  return { world, plan: () => planMarathon(world, manifest, options) }
+}
+
+const app = (id: string, more: object = {}) => ({ id, cmd: 'serve', ...more })
+
+test('everything that Marathon accepts is deployed, and then there is nothing to do', async () => {
+  const failed: string[] = []
+  for (const { name, sent } of accepted) {
+    const { world, plan } = cluster()
+    try {
+      const first = await plan(sent)
+      await run(first, world, contextOf(), 0)
+      if (first.notes.some(note => note.startsWith('Expect')) || stepsOf(await plan(sent)).length > 0) failed.push(name)
+    } catch {
+      failed.push(name)
+    }
+  }
+
+  expect(failed.toSorted()).toEqual(exceptionsOf('apply'))
+})
+
+test('groups come before those that depend on them, also by a relative id and through an app that stays', async () => {
+  const { plan, apply } = cluster()
+  const middle = app('/m', { dependencies: ['/z'] })
+  await apply(middle)
+  const shop = {
+    id: '/shop',
+    groups: [
+      { id: 'front', dependencies: ['../store'], apps: [app('api')] },
+      { id: 'store', apps: [app('db', { dependencies: ['disk'] }), app('disk')] },
+    ],
+  }
+
+  expect(titlesOf(await plan([app('/a', { dependencies: ['/m'] }), middle, app('/z')]))).toEqual([
+    'Create /z',
+    'Create /a',
+  ])
+  expect(titlesOf(await plan(shop))).toEqual([
+    'Create /shop/store/disk',
+    'Create /shop/store/db',
+    'Create /shop/front/api',
+    'Update the group /shop/front, depends on /shop/store',
+  ])
+})
+
+test('executorResources survive creating, updating and scaling', async () => {
+  const { marathon, world, apply } = cluster()
+  const kept = { executorResources: { cpus: 0.2, mem: 64, disk: 20 }, resourceLimits: { cpus: 2 } }
+
+  await apply(app('/web', { ...kept, user: 'web', env: { A: '1' } }))
+  await apply(app('/web', { ...kept, user: 'web' }))
+  expect(marathon.changes).toEqual(['POST /v2/apps', 'PUT /v2/apps/web'])
+  await apply(app('/web', kept))
+  await scaleApp.perform(
+    { do: 'scale-app', kind: 'app', id: '/web', instances: 2, was: null, within: 5 },
+    world,
+    contextOf(),
+  )
+
+  expect(marathon.state.app('/web')?.definition).toMatchObject({ ...kept, instances: 2 })
+  expect(marathon.state.app('/web')?.definition).not.toHaveProperty('user')
+})
+
+test('a plan says what Marathon will refuse, and never sends what breaks it', async () => {
+  const { plan, apply } = cluster()
+  const db = app('/db', {
+    container: { type: 'MESOS', volumes: [{ containerPath: 'data', mode: 'RW', persistent: { size: 10 } }] },
+  })
+  await apply(db)
+
+  expect((await plan({ ...db, mem: 512 })).notes).toContainEqual(expect.stringMatching(/^Expect \/db to fail.* mem/))
+  expect((await plan({ ...db, cmd: 'other' })).notes.join()).not.toMatch(/Expect|empty ones/)
+  await expect(plan(app('/web', { check: { exec: { command: { argv: ['true'] } } } }))).rejects.toThrow('FOR EVERYBODY')
+})
+
+test('a stalled deployment says what it waits for, and is rolled back only by the step that started it', async () => {
+  const { marathon, world, plan } = cluster()
+  const large = app('/web', { cpus: 900 })
+  const planned = await plan(large)
+
+  await expect(run(planned, world, contextOf(), 0)).rejects.toThrow(/waits for CPUs.*rolls it back/)
+  await marathon.settle()
+  await marathon.call('POST', '/v2/apps', large)
+  await expect(run(planned, world, contextOf(), 0)).rejects.toThrow('It continues')
+
+  expect(marathon.state.deployments).toHaveLength(1)
+})
+
+test('while 100 deployments wait, it names them, cancels none, and goes on when one has ended', async () => {
+  const { marathon, world, plan } = cluster()
+  const planned = await plan(app('/web'))
+  for (let at = 0; at < 100; at++) await marathon.call('POST', '/v2/apps', app(`/full-${at}`, { mem: 900_000 }))
+  const first = marathon.state.deployments[0]?.id ?? ''
+
+  await expect(run(planned, world, contextOf(), 0)).rejects.toThrow(
+    new RegExp(`100 deployments.*/full-0 waits for memory.*stop ${first}`),
+  )
+  expect(await noDeployments({ ask: 'no-deployments' }, world, contextOf().signal)).toMatchObject({
+    well: false,
+    saw: expect.stringContaining('100 running: /full-0 waits for memory'),
+  })
+  await run(planned, world, { ...contextOf(), say: () => void marathon.state.cancel(first) })
+
+  expect(marathon.state.app('/web')).toBeDefined()
+  expect(marathon.state.deployments).toHaveLength(99)
+})
+
+test.each([true, false])(
+  'an empty Marathon gets every role and group back, if new groups enforce their role: %s',
+  async newGroupsEnforceRole => {
+    const from = new SimulatedMarathon()
+    await from.call('POST', '/v2/groups', {
+      id: '/open',
+      enforceRole: false,
+      dependencies: ['/strict'],
+      apps: [app('web')],
+    })
+    await from.call('POST', '/v2/groups', { id: '/strict', apps: [app('web')], groups: [{ id: 'empty' }] })
+    await from.call('POST', '/v2/groups', { id: '/later', enforceRole: false, apps: [app('old')] })
+    await from.call('PATCH', '/v2/groups/later', { enforceRole: true })
+    await from.call('POST', '/v2/apps', app('/later/new'))
+    const into = new SimulatedMarathon({ ...new SimulatedMarathon().state.settings, newGroupsEnforceRole })
+    const { world, plan } = await restoring(from, into, 'merge')
+
+    await run(await plan(), world)
+
+    const contents = ({ state }: SimulatedMarathon) =>
+      new Set([...state.groups, ...state.apps.map(({ definition }) => definition)])
+    expect(contents(into)).toEqual(contents(from))
+    expect((await plan()).notes).toContain('There is nothing to do.')
+  },
+)
+
+test('a mirror deletes the groups that the backup lacks, but none outside, and none that got an app meanwhile', async () => {
+  const { marathon, apply } = cluster()
+  await apply(app('/shop/web'))
+  const { world, plan } = await restoring(marathon, marathon, 'mirror', '/shop')
+  await apply([app('/shop/a/deep/new'), app('/shop/b/new'), app('/other/new')])
+  const planned = await plan()
+  await apply(app('/shop/b/newer'))
+
+  await expect(run(planned, world)).rejects.toThrow('/shop/b is not empty: it has /shop/b/newer')
+
+  expect(marathon.state.groups.map(({ id }) => id).toSorted()).toEqual(['/other', '/shop', '/shop/b'])
+})

@@ -1,0 +1,51 @@
+// `apps lint --live` on a simulated cluster of three agents.
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { lintInCluster } from '../../../../src/operations/apps/lint/command.ts'
+import { fakeMarathon, withServices } from '../../../utils/fake-apps.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
+
+const app = {
+  id: '/shop/web',
+  cmd: './serve',
+  mem: 256,
+  instances: 2,
+  constraints: [['os', 'LIKE', 'windows']],
+  healthChecks: [{ protocol: 'MESOS_HTTP', path: '/health', portIndex: 0 }],
+}
+
+const clusterWith = (...apps: Parameters<typeof fakeMarathon>[0] & object) =>
+  withServices(fakeWorld().world, { 8080: fakeMarathon(apps) })
+
+async function fileOf(definition: object): Promise<string> {
+  const file = join(scratch(), 'app.json')
+  await writeFile(file, JSON.stringify(definition))
+  return file
+}
+
+test('files are checked with the agents of the cluster, and running apps are not', async () => {
+  const file = await fileOf(app)
+
+  const { findings, workloads } = await lintInCluster(clusterWith({ ...app, id: '/other' }), [file])
+
+  expect(workloads).toBe(1)
+  expect(findings).toMatchObject([{ rule: 'no-agent-fits', app: '/shop/web', file, path: 'constraints[0]' }])
+})
+
+test('a file with exceptions counts for running apps if it is named', async () => {
+  const exceptions = join(scratch(), 'allowed.yaml')
+  await writeFile(exceptions, 'exceptions: [{ rule: no-agent-fits, app: /other, reason: they come on Monday }]')
+  const cluster = clusterWith({ ...app, id: '/other' }, app)
+
+  const { findings } = await lintInCluster(cluster, [], { exceptions })
+
+  expect(findings.map(({ app: id }) => id)).toEqual(['/shop/web'])
+})
+
+test('without files, the running apps are checked', async () => {
+  const { findings } = await lintInCluster(clusterWith({ ...app, id: '/other' }), [])
+
+  expect(findings).toMatchObject([{ rule: 'no-agent-fits', app: '/other', file: 'live' }])
+})

@@ -1,0 +1,282 @@
+// The disk of a real folder that looks like a node: what is found there, what is deleted, and what never is.
+// @module-tag slow
+
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { chownSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import type { Host } from '../../../../src/clients/ssh/host.ts'
+import type { World } from '../../../../src/cluster/context/world.ts'
+import type { StepContext } from '../../../../src/engine/ports.ts'
+import { freeDisk } from '../../../../src/operations/disk/free-disk.ts'
+import { diskHistory, fullIn, recordFreeSpace } from '../../../../src/operations/disk/growth.ts'
+import { nodeDiskScriptFor, readNodeDisks } from '../../../../src/operations/disk/node-disks.ts'
+import { planFreeDisk } from '../../../../src/operations/disk/plan-free-disk.ts'
+import { surveyDisks } from '../../../../src/operations/disk/survey-disks.ts'
+import type { Action } from '../../../../src/plan/actions.ts'
+import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { planText } from '../../../../src/plan/text.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { containers, runs, UsedNode } from './used-node.ts'
+
+type FreeDisk = Extract<Action, { do: 'free-disk' }>
+
+const context: StepContext = {
+  run: 'r',
+  part: 'delete/images',
+  attempt: 1,
+  token: 1,
+  signal: new AbortController().signal,
+  say: () => {},
+}
+
+/** The steps by kind. Packages may be new: nobody can make them older. */
+async function planned(node: UsedNode) {
+  const disk = { packagesAfter: '0s', zookeeperSnapshots: 3 }
+  const world = node.in(fakeWorld({ agents: 1, file: { disk } }).world)
+  const plan = planFreeDisk(world, await surveyDisks(world, { names: ['a1'] }))
+  if (!plan) throw new Error('nothing can be deleted')
+  const actions = plan.stages.flatMap(({ parts }) =>
+    parts.flatMap(part => (part.kind === 'step' && part.action.do === 'free-disk' ? [part.action] : [])),
+  )
+  return { world, plan, actions: new Map(actions.map(action => [action.kind, action])) }
+}
+
+function usedNode(): UsedNode {
+  const node = new UsedNode()
+  onTestFinished(() => node.end())
+  return node
+}
+
+const namesIn = (action: FreeDisk | undefined) => action?.nodes[0]?.items.map(({ name }) => name).sort()
+
+async function perform(world: World, action: FreeDisk | undefined): Promise<string> {
+  if (!action) throw new Error('there is no such step')
+  return freeDisk.perform(action, world, context)
+}
+
+/** What lies there, by kind. */
+function onDisk({ top, places: { dcos, agent, journal, zookeeper } }: UsedNode) {
+  const docker = join(top, 'var/lib/simulated-docker')
+  return {
+    containers: namesOf(join(docker, 'containers')),
+    images: namesOf(join(docker, 'images')),
+    sandboxes: namesOf(join(agent, 'slaves', runs)),
+    packages: namesOf(join(dcos, 'packages')),
+    journal: namesOf(join(journal, 'c0ffee')),
+    snapshots: namesOf(join(zookeeper, 'snapshot/version-2')),
+    logs: namesOf(join(zookeeper, 'transactions/version-2')),
+    bins: [...readdirSync(dcos), ...readdirSync(agent)].filter(name => name.includes('dcosctl')),
+  }
+}
+const namesOf = (folder: string) => readdirSync(folder).sort()
+
+const inUse = {
+  containers: ['c1', 'c3'],
+  images: ['sha256:loaded', 'sha256:used'],
+  sandboxes: [containers.running, containers.awaited],
+  packages: ['mesos--1', 'mesos--2'],
+  journal: ['system.journal'],
+  snapshots: ['snapshot.30', 'snapshot.40', 'snapshot.50'],
+  logs: ['log.21', 'log.31', 'log.41', 'log.51'],
+  bins: [],
+}
+
+test('what nothing uses is planned and deleted, also if the script is killed after each deletion; the rest stays', async () => {
+  const node = usedNode()
+  const { world, plan, actions } = await planned(node)
+  expect(Object.fromEntries([...actions].map(([kind, action]) => [kind, namesIn(action)]))).toEqual({
+    containers: ['c2'],
+    images: ['sha256:after-task', 'sha256:unused'],
+    sandboxes: [`${runs}/${containers.finished}`],
+    packages: ['java--before', 'mesos--before'],
+    journal: ['c0ffee/system@c0ffee-1-1.journal'],
+    zookeeper: ['snapshot/version-2/snapshot.10', 'snapshot/version-2/snapshot.20', 'transactions/version-2/log.11'],
+  })
+  expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual(plan)
+  expect(planText(plan)).toContain('a1: 2, 2490 MiB: shop/web:41 shop/web:before, shop/report:7')
+
+  node.killAfterEachDeletion()
+  let kills = 0
+  for (const action of actions.values()) {
+    while (!(await perform(world, action).catch(killed))) expect(++kills).toBeLessThan(30)
+    expect(await freeDisk.look(action, world, context)).toBe('in-place')
+  }
+
+  expect(kills).toBeGreaterThan(10)
+  expect(onDisk(node)).toEqual(inUse)
+})
+
+function killed(error: unknown): undefined {
+  expect(error).toHaveProperty('message', expect.stringMatching(/^a1: (exit 255|.*Killed)/))
+}
+
+test('what is used again or has changed since the plan was made stays, and is named', async () => {
+  const node = usedNode()
+  const { world, actions } = await planned(node)
+  const { dcos, agent } = node.places
+  node.write('var/lib/simulated-docker/containers/c4', 'mesos-4 sha256:unused running 0001-01-01T00:00:00Z\n')
+  node.link(`${dcos}/active/java`, `${dcos}/packages/java--before`)
+  node.write(`${dcos}/packages/mesos--before/new`)
+  const reader = spawn('sleep', ['600'], { cwd: join(agent, 'slaves', runs, containers.finished), stdio: 'ignore' })
+  onTestFinished(() => void reader.kill())
+
+  expect(await perform(world, actions.get('images'))).toMatch(/kept: a1 shop.report:7, a1 shop.web:41 shop.web:before$/)
+  expect(await perform(world, actions.get('packages'))).toMatch(/^deleted 0, .*kept: .*java--before/)
+  expect(await perform(world, actions.get('sandboxes'))).toMatch(/^deleted 0, .*kept: /)
+  expect(onDisk(node).packages).toEqual(['java--before', 'mesos--1', 'mesos--2', 'mesos--before'])
+})
+
+test('a sandbox is old when Mesos should have deleted it: after a week, or as the agent is set', async () => {
+  const node = usedNode()
+  const { agent, agentSettings } = node.places
+  node.write(join(agent, 'slaves', runs, containers.finished, 'stdout'), 'Killed', new Date(Date.now() - 86_400_000))
+  expect(namesIn((await planned(node)).actions.get('sandboxes'))).toBeUndefined()
+
+  node.write(agentSettings, 'MESOS_GC_DELAY=12hrs\n')
+  expect(namesIn((await planned(node)).actions.get('sandboxes'))).toHaveLength(1)
+})
+
+test('during a swap of packages none is deleted, but for those that an abandoned run was deleting', async () => {
+  const node = usedNode()
+  const { dcos } = node.places
+  node.write(`${dcos}/install_progress`)
+  node.write(`${dcos}/.dcosctl-deleted/mesos--0/bin/program`)
+
+  const { world, plan, actions } = await planned(node)
+  expect(planText(plan)).toContain('the rest of an earlier deletion')
+  node.write(`${dcos}/.dcosctl-deleted/mesos--00/bin/program`)
+  const intruder = spawn('sleep', ['600'], { cwd: `${dcos}/.dcosctl-deleted/mesos--0`, stdio: 'ignore' })
+  const isGone = once(intruder, 'exit')
+  expect(await perform(world, actions.get('packages'))).toMatch(
+    /^deleted 0, .*kept: a1 the rest of an earlier deletion$/,
+  )
+  expect(readdirSync(`${dcos}/.dcosctl-deleted`)).toEqual(['mesos--0'])
+  intruder.kill()
+  await isGone
+  expect(await perform(world, actions.get('packages'))).toContain('deleted 1')
+  expect(onDisk(node)).toMatchObject({ bins: [], packages: ['java--before', 'mesos--1', 'mesos--2', 'mesos--before'] })
+})
+
+test('everything counts as used if the list of processes is cut off', async () => {
+  const node = usedNode()
+  const { world, actions } = await planned(node)
+  node.program('cat', 'case $1 in /proc/*/maps) kill -9 $$ ;; *) exec /bin/cat "$@" ;; esac')
+
+  expect(await perform(world, actions.get('packages'))).toMatch(/^deleted 0, .*kept: .*java--before/)
+  expect(await perform(world, actions.get('sandboxes'))).toMatch(/^deleted 0, .*kept: /)
+})
+
+test('no process keeps root from deleting by a lock, or by a name that it mentions', async () => {
+  const node = usedNode()
+  const { world, actions } = await planned(node)
+  const { dcos } = node.places
+  const env = { PATH: process.env.PATH, SEEN: '/.dcosctl-deleted/x' }
+  const holds = 'exec 9<"$1"; flock 9 && echo locked && exec cat'
+  const holder = spawn('sh', ['-c', holds, 'sh', `${dcos}/packages`], { env })
+  onTestFinished(() => void holder.kill())
+  await once(holder.stdout, 'data')
+
+  expect(await perform(world, actions.get('packages'))).toMatch(/^deleted 2, /)
+})
+
+test("ZooKeeper's user can make root read no more than names", async () => {
+  const node = usedNode()
+  node.program(
+    'stat',
+    'case $1 in --printf) head -c 50000000 /dev/zero | tr "\\0" 1 ;; *) exec /usr/bin/stat "$@" ;; esac',
+  )
+
+  expect([...(await planned(node)).actions.keys()]).toEqual([
+    'containers',
+    'images',
+    'sandboxes',
+    'packages',
+    'journal',
+  ])
+})
+
+test('what nobody has time to measure can be deleted all the same', () => {
+  const node = usedNode()
+  const { stdout } = node.run(nodeDiskScriptFor(node.places, 0), ['0', '86400', '2592000', '3'])
+
+  expect(readNodeDisks(stdout).deletable.get('packages')).toMatchObject([{ bytes: 0 }, { bytes: 0 }])
+})
+
+test('a node can neither spoil the plan for the others, nor fill the list of disks', () => {
+  const disks = Array.from({ length: 1000 }, (_, at) => `disk\t10\t0\t/${at}\n`).join('')
+  const strange = ['a b\tx\t1', 'x\ta;b\t1', `x\ty\t${'9'.repeat(400)}`, 'x\ty\t-1', 'x\ty\t1\t\u0007']
+  const items = ['x\tgood\t1', ...strange].map(item => `item\tpackages\t${item}\n`).join('')
+
+  const seen = readNodeDisks(`${disks}disk\tx\t1\t/\n${items}end\n`)
+
+  expect(seen.disks.length).toBeLessThan(20)
+  expect(seen.deletable.get('packages')).toEqual([{ identity: 'x', name: 'good', bytes: 1 }])
+})
+
+test.runIf(process.getuid?.() === 0)('root deletes nothing in a folder that others can write to', async () => {
+  const node = usedNode()
+  const { world, actions } = await planned(node)
+  const folder = join(node.places.agent, 'slaves', runs)
+  chownSync(folder, 65_534, 0)
+
+  await expect(perform(world, actions.get('sandboxes'))).rejects.toThrow(
+    `a1: users other than root can write to ${folder}`,
+  )
+  expect(readdirSync(folder)).toHaveLength(3)
+})
+
+test.each([
+  ['numbers that are none', `${'9'.repeat(400)} /\n`],
+  ['of thousands of disks', Array.from({ length: 100_000 }, (_, at) => `1 /${at}\n`).join('')],
+])('a node that tells %s keeps nobody from reading the free space of the others', async (_, stdout) => {
+  const { world, node } = fakeWorld({ agents: 2 })
+  const environment = { XDG_STATE_HOME: scratch() }
+  const answers = new Map([
+    ['a1', '1024 /\n'],
+    ['a2', stdout],
+  ])
+  const host = async (name: string): Promise<Host> => ({
+    ...node(name).host,
+    run: async (_script, { maxBytes = Number.POSITIVE_INFINITY }) => {
+      const said = answers.get(name) ?? ''
+      if (said.length > maxBytes) throw new Error(`more than ${maxBytes} bytes`)
+      return { exit: 0, stdout: said, stderr: '' }
+    },
+  })
+
+  await recordFreeSpace({ ...world, hosts: { ...world.hosts, host } }, ['a1', 'a2'], environment)
+
+  const [kept] = await diskHistory.read(environment, world.file.cluster.name)
+  expect(kept?.free).toEqual({ 'a1 /': 1024 ** 2 })
+})
+
+test('the free space that is recorded tells how soon a disk is full', async () => {
+  const node = usedNode()
+  const world = node.in(fakeWorld({ agents: 1 }).world)
+  const environment = { XDG_STATE_HOME: scratch() }
+  const now = new Date()
+  await recordFreeSpace(world, ['m1', 'a1'], environment, new Date(now.getTime() - 7_200_000))
+
+  const past = await diskHistory.read(environment, world.file.cluster.name)
+  expect(fullIn(past, { node: 'a1', mount: '/', free: 1 }, now)).toBeGreaterThan(0)
+  expect(fullIn(past, { node: 'm1', mount: '/', free: 1 }, now)).toBeUndefined()
+})
+
+test('with a mount, only what lies on that disk is planned', () => {
+  const lines = [
+    'use\t100\t0\t/var/lib/mesos\tsandboxes\t9',
+    'use\t100\t90\t/\tlogs\t9',
+    'item\tsandboxes\t1\tS1/run\t9',
+    'item\tjournal\t2\tc0ffee/system@1.journal\t9',
+    'end',
+  ]
+  const plan = (mount: string) =>
+    planFreeDisk(fakeWorld().world, { nodes: [{ node: 'm1', ...readNodeDisks(lines.join('\n')) }] }, mount)
+
+  expect(plan('/var/lib/mesos/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/sandboxes'])
+  expect(plan('/')?.stages[0]?.parts.map(({ id }) => id)).toEqual(['delete/journal'])
+  expect(() => plan('/srv')).toThrow('only on /var/lib/mesos, /')
+})

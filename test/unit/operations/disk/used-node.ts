@@ -1,0 +1,122 @@
+// The disk of a node that was used for years, in a folder: see `test/lab/leftovers.sh`.
+import { execFileSync, spawnSync } from 'node:child_process'
+import { chmodSync, mkdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import type { Host } from '../../../../src/clients/ssh/host.ts'
+import type { World } from '../../../../src/cluster/context/world.ts'
+import { type DiskPlaces, diskPlaces } from '../../../../src/cluster/dcos/disk-places.ts'
+import { deleteFromDiskScript, deleteFromDiskScriptFor } from '../../../../src/operations/disk/delete-script.ts'
+import { nodeDiskScript, nodeDiskScriptFor } from '../../../../src/operations/disk/node-disks.ts'
+import { scratch } from '../../../utils/scratch.ts'
+
+export const runs = 'S0/frameworks/marathon/executors/web.1/runs'
+export const containers = {
+  running: '11111111-1111-4111-8111-111111111111',
+  awaited: '22222222-1111-4111-8111-111111111111',
+  finished: '33333333-1111-4111-8111-111111111111',
+} as const
+
+export class UsedNode {
+  readonly top = scratch()
+  readonly places: DiskPlaces = {
+    dcos: join(this.top, diskPlaces.dcos),
+    agent: join(this.top, diskPlaces.agent),
+    agentSettings: join(this.top, diskPlaces.agentSettings),
+    logs: join(this.top, diskPlaces.logs),
+    journal: join(this.top, diskPlaces.journal),
+    zookeeper: join(this.top, diskPlaces.zookeeper),
+    run: join(this.top, diskPlaces.run),
+  }
+  readonly #task: number
+
+  constructor() {
+    const { dcos, zookeeper, run } = this.places
+    mkdirSync(run)
+    for (const folder of ['snapshot', 'transactions'])
+      mkdirSync(`${zookeeper}/${folder}/version-2`, { recursive: true })
+    for (const name of ['mesos--2', 'mesos--1']) this.write(`${dcos}/packages/${name}/bin/program`)
+    this.link(`${dcos}/active/mesos`, `${dcos}/packages/mesos--2`)
+    this.link(`${dcos}/active.old/mesos`, `${dcos}/packages/mesos--1`)
+    // As on a master, ZooKeeper's files belong to its own user. Who isn't root can't give them away.
+    const isRoot = process.getuid?.() === 0
+    this.program('systemctl', `echo User=${isRoot ? 'nobody' : '$(id -un)'}`)
+    if (isRoot) {
+      chmodSync(this.top, 0o755)
+      execFileSync('chown', ['-R', 'nobody:', zookeeper])
+    }
+    // Tests don't wait for everybody else on the machine.
+    for (const name of ['renice', 'ionice']) this.program(name, ':')
+    this.#task = Number(
+      execFileSync(join(import.meta.dirname, '../../../lab/leftovers.sh'), [this.top], { encoding: 'utf8' }),
+    )
+  }
+
+  /** In the node's own folder, if the path is relative. */
+  write(path: string, text = 'x', changed?: Date): void {
+    const file = path.startsWith('/') ? path : join(this.top, path)
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, text)
+    if (changed) utimesSync(file, changed, changed)
+  }
+
+  link(path: string, to: string): void {
+    mkdirSync(dirname(path), { recursive: true })
+    symlinkSync(to, path)
+  }
+
+  /** Comes before the machine's own program of that name. */
+  program(name: string, script: string): void {
+    rmSync(join(this.top, 'usr/bin', name), { force: true })
+    this.write(`usr/bin/${name}`, `#!/bin/sh\n${script}\n`)
+    chmodSync(join(this.top, 'usr/bin', name), 0o755)
+  }
+
+  /** From now on a script dies, with all that it started, as soon as it has moved or deleted one thing. */
+  killAfterEachDeletion(): void {
+    const docker = join(import.meta.dirname, '../../../lab/simulated-docker.sh')
+    for (const [name, real] of [
+      ['mv', '/bin/mv'],
+      ['rm', '/bin/rm'],
+      ['docker', docker],
+    ] as const) {
+      this.program(
+        name,
+        `${real} "$@" || exit
+        case "${name} $1" in docker\\ [!r]*) exit ;; esac
+        read -r _ _ _ _ _ session _ </proc/self/stat
+        # What another user runs goes on for a moment.
+        kill -9 $(cat /proc/[0-9]*/stat 2>/dev/null | awk -v session="$session" '$6 == session { print $1 }') 2>/dev/null`,
+      )
+    }
+  }
+
+  /** As root would there, but without the line. */
+  run(script: string, args: readonly string[], input = '') {
+    const env = {
+      PATH: `${this.top}/usr/bin:${process.env.PATH}`,
+      SIMULATED_DOCKER: join(this.top, 'var/lib/simulated-docker'),
+    }
+    return spawnSync('setsid', ['--wait', 'sh', '-c', script, 'sh', ...args], { env, encoding: 'utf8', input })
+  }
+
+  /** In a fake cluster it is a1, and the only node with a disk. */
+  in(world: World): World {
+    const scripts = new Map([
+      [nodeDiskScript, nodeDiskScriptFor(this.places)],
+      [deleteFromDiskScript, deleteFromDiskScriptFor(this.places)],
+    ])
+    const host = async (name: string): Promise<Host> => ({
+      ...(await world.hosts.host(name)),
+      run: async (script, { args = [], stdin }) => {
+        if (name !== 'a1') throw new Error(`there is no disk on ${name}`)
+        const ran = this.run(scripts.get(script) ?? script, args, Buffer.from(stdin ?? []).toString())
+        return { exit: ran.status ?? 255, stdout: ran.stdout, stderr: ran.stderr }
+      },
+    })
+    return { ...world, hosts: { ...world.hosts, host } }
+  }
+
+  end(): void {
+    process.kill(this.#task)
+  }
+}

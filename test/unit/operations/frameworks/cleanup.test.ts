@@ -1,0 +1,135 @@
+// When what a framework left behind may be deleted, and that each step can be cut off and done again.
+import { describe, expect, test } from 'vitest'
+import type { StepContext } from '../../../../src/engine/ports.ts'
+import { destroyVolumesStep, unreserveStep } from '../../../../src/operations/frameworks/free-agent.ts'
+import type { Framework } from '../../../../src/operations/frameworks/left-behind.ts'
+import { removable } from '../../../../src/operations/frameworks/plan-cleanup.ts'
+import type { Action } from '../../../../src/plan/actions.ts'
+import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { reservedFor } from './reserved.ts'
+
+const kafka: Framework = {
+  name: '/data/kafka',
+  key: 'data__kafka',
+  state: 'unknown',
+  isConnected: false,
+  removedAt: null,
+  tasks: 0,
+  reservations: [],
+  sharedBy: [],
+  znodes: {
+    path: '/dcos-service-data__kafka',
+    znodes: 3,
+    bytes: 10,
+    held: 0,
+    created: '2026-03-02T09:00:00.000Z',
+    changed: '2026-11-20T02:11:00.000Z',
+  },
+}
+
+const seen = (framework: Framework, unreadable: readonly string[] = []) => ({
+  frameworks: [framework],
+  agentsAway: 0,
+  znodes: { unreadable, upTo: 1n },
+})
+
+describe('frameworks cleanup', () => {
+  test.each(['/data/kafka', 'data/kafka', 'data__kafka'])('finds the framework by the name %s', name => {
+    expect(removable(seen(kafka), name)).toBe(kafka)
+  })
+
+  test.each<[why: string, now: Partial<Framework>, message: string]>([
+    ['it is connected', { state: 'registered', isConnected: true }, 'is connected to Mesos'],
+    ['it has tasks, though its scheduler is away', { state: 'inactive', tasks: 2 }, 'still has 2 tasks of /data/kafka'],
+    ['others use its role', { sharedBy: ['spark'] }, 'shares its role with spark'],
+    ['a client holds its lock', { znodes: kafka.znodes && { ...kafka.znodes, held: 1 } }, 'probably still runs'],
+    ['nothing is left', { znodes: null }, 'left nothing behind'],
+  ])('is refused if %s', (_why, now, message) => {
+    expect(() => removable(seen({ ...kafka, ...now }), 'data/kafka')).toThrow(message)
+  })
+
+  test('is refused if a part of its znodes is hidden, or nobody knows the name', () => {
+    expect(() => removable(seen(kafka, ['/dcos-service-data__kafka/Tasks']), 'data/kafka')).toThrow("can't be read")
+    expect(() => removable(seen(kafka), 'kafka')).toThrow('Neither Mesos nor ZooKeeper knows a framework kafka')
+  })
+})
+
+describe('the steps on an agent', () => {
+  const context: StepContext = {
+    run: 'r',
+    part: 'volumes/a1',
+    attempt: 1,
+    token: 1,
+    signal: new AbortController().signal,
+    say: () => {},
+  }
+  const of = { framework: 'kafka', agent: '68f22737-S0', roles: ['kafka-role'] }
+  const destroying: Extract<Action, { do: 'destroy-volumes' }> = {
+    do: 'destroy-volumes',
+    ...of,
+    volumes: [{ id: 'volume-1', mib: 1024 }],
+  }
+  const unreserving: Extract<Action, { do: 'unreserve' }> = { do: 'unreserve', ...of }
+  const others = reservedFor('spark-role', ['volume-1'])
+
+  function leftBehind(): FakeWorld {
+    const fake = fakeWorld()
+    fake.agent('a1').reserved = [...reservedFor('kafka-role', ['volume-1']), ...others]
+    return fake
+  }
+
+  test('free the volumes, then the rest, and touch nobody else', async () => {
+    const fake = leftBehind()
+    expect(await destroyVolumesStep.look(destroying, fake.world, context)).toBe('absent')
+    await expect(unreserveStep.perform(unreserving, fake.world, context)).rejects.toThrow('persistent volume')
+
+    await destroyVolumesStep.perform(destroying, fake.world, context)
+    expect(await destroyVolumesStep.look(destroying, fake.world, context)).toBe('in-place')
+    expect(await unreserveStep.look(unreserving, fake.world, context)).toBe('absent')
+
+    await unreserveStep.perform(unreserving, fake.world, context)
+    expect(await unreserveStep.look(unreserving, fake.world, context)).toBe('in-place')
+    expect(fake.agent('a1').reserved).toEqual(others)
+  })
+
+  test('do no harm when they are done twice', async () => {
+    const fake = leftBehind()
+    for (const _time of ['once', 'twice']) {
+      await destroyVolumesStep.perform(destroying, fake.world, context)
+      await unreserveStep.perform(unreserving, fake.world, context)
+    }
+    expect(fake.agent('a1').reserved).toEqual(others)
+  })
+
+  test('leave a volume alone that the plan did not show', async () => {
+    const fake = leftBehind()
+    fake.agent('a1').reserved = reservedFor('kafka-role', ['volume-1', 'volume-2'])
+
+    await destroyVolumesStep.perform(destroying, fake.world, context)
+
+    await expect(unreserveStep.perform(unreserving, fake.world, context)).rejects.toThrow('persistent volume')
+    expect(JSON.stringify(fake.agent('a1').reserved)).toContain('volume-2')
+  })
+
+  test.each([
+    ['has come back', { connected: true }, 'kafka is connected to Mesos'],
+    ['has tasks again', { connected: false, tasks: 1 }, 'still has 1 of its tasks'],
+  ])('free nothing if the framework %s since the plan was made', async (_what, now, message) => {
+    const fake = leftBehind()
+    const before = fake.agent('a1').reserved
+    fake.frameworks.push({ id: 'F9', name: 'kafka', roles: ['kafka-role'], ...now })
+
+    await expect(destroyVolumesStep.perform(destroying, fake.world, context)).rejects.toThrow(message)
+    await expect(unreserveStep.perform(unreserving, fake.world, context)).rejects.toThrow(message)
+    expect(fake.agent('a1').reserved).toBe(before)
+  })
+
+  test('leave it to you where the agent is not registered', async () => {
+    const fake = leftBehind()
+    fake.agents.splice(0, 1)
+
+    const doubt = { unclear: expect.stringContaining('68f22737-S0 is not registered') }
+    expect(await destroyVolumesStep.look(destroying, fake.world, context)).toEqual(doubt)
+    expect(await unreserveStep.look(unreserving, fake.world, context)).toEqual(doubt)
+  })
+})

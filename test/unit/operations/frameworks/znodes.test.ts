@@ -1,0 +1,107 @@
+// @module-tag slow
+// The znodes of a removed framework, on a real ZooKeeper server behind fake nodes: listed, deleted, and left alone when it lives.
+import { beforeAll, describe, expect, test } from 'vitest'
+import type { BatchClient } from '../../../../src/clients/zookeeper/batch/client.ts'
+import type { World } from '../../../../src/cluster/context/world.ts'
+import { deleteServiceZnodes } from '../../../../src/operations/frameworks/delete-service-znodes.ts'
+import { surveyFrameworks } from '../../../../src/operations/frameworks/survey-frameworks.ts'
+import type { Action } from '../../../../src/plan/actions.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+import { unless } from '../../../utils/needs.ts'
+import { ensembleUnavailable } from '../../clients/zookeeper/ensemble.ts'
+import { create, held, realServer } from '../restore/subtree/real-tree.ts'
+
+const ephemeral = 1
+
+describe('the znodes of a removed framework', unless(ensembleUnavailable), () => {
+  const server = realServer()
+  let world: World
+  let pipe: BatchClient
+
+  beforeAll(async () => {
+    const fake = fakeWorld()
+    world = {
+      ...fake.world,
+      hosts: {
+        host: async node => ({
+          ...fake.node(node).host,
+          connect: async (_port, { timeoutMs }) => server.member.connect(timeoutMs),
+        }),
+        close: async () => {},
+      },
+    }
+    pipe = await server.pipe()
+    await create(pipe, '/dcosctl')
+    await create(pipe, '/dcosctl/token', Buffer.from('1\n'))
+  })
+
+  async function service(name: string): Promise<string> {
+    const top = await create(pipe, `/dcos-service-${name}`)
+    for (const path of ['/Tasks', '/Tasks/broker-0', '/ConfigTarget']) await create(pipe, `${top}${path}`)
+    return top
+  }
+  const context = (token = 1) => ({
+    run: 'run-1',
+    part: 'znodes/delete',
+    attempt: 1,
+    token,
+    signal: new AbortController().signal,
+    say: () => {},
+  })
+  async function actionFor(name: string): Promise<Extract<Action, { do: 'delete-service-znodes' }>> {
+    const { znodes } = await surveyFrameworks(world)
+    const upTo = `0x${znodes.upTo.toString(16)}`
+    return { do: 'delete-service-znodes', framework: name, path: `/dcos-service-${name}`, upTo }
+  }
+
+  test('are listed with their number, size and age', async () => {
+    await service('cassandra')
+
+    const { frameworks } = await surveyFrameworks(world)
+
+    expect(frameworks.find(({ key }) => key === 'cassandra')).toMatchObject({
+      state: 'unknown',
+      znodes: { path: '/dcos-service-cassandra', znodes: 4, bytes: 4, held: 0 },
+    })
+  })
+
+  test('are deleted, and only they', async () => {
+    await service('kafka')
+    const neighbour = await service('kafka-2')
+    const action = await actionFor('kafka')
+    expect(await deleteServiceZnodes.look(action, world, context())).toBe('absent')
+
+    expect(await deleteServiceZnodes.perform(action, world, context())).toBe('znodes deleted: 4')
+
+    expect(await deleteServiceZnodes.look(action, world, context())).toBe('in-place')
+    expect((await held(pipe, neighbour)).size).toBe(4)
+  })
+
+  test('stay while a scheduler holds its lock there', async () => {
+    const top = await service('elastic')
+    const action = await actionFor('elastic')
+    await create(pipe, `${top}/lock`, null, ephemeral)
+
+    const doubt = 'a client is connected and holds znodes in /dcos-service-elastic'
+    expect(await deleteServiceZnodes.look(action, world, context())).toEqual({ unclear: doubt })
+    await expect(deleteServiceZnodes.perform(action, world, context())).rejects.toThrow(doubt)
+    expect((await held(pipe, top)).size).toBe(5)
+  })
+
+  test('stay if some were created after the plan was made', async () => {
+    const top = await service('hdfs')
+    const action = await actionFor('hdfs')
+    await create(pipe, `${top}/Tasks/name-0`)
+
+    await expect(deleteServiceZnodes.perform(action, world, context())).rejects.toThrow('after the plan was made')
+    expect((await held(pipe, top)).size).toBe(5)
+  })
+
+  test('stay if another run has the lock', async () => {
+    const top = await service('spark')
+    const action = await actionFor('spark')
+
+    await expect(deleteServiceZnodes.perform(action, world, context(7))).rejects.toThrow('another run has the lock')
+    expect((await held(pipe, top)).size).toBe(4)
+  })
+})

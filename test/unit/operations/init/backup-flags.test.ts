@@ -1,0 +1,258 @@
+// `init --store`: the file is ready for backups, and mistakes are refused before any node is asked.
+// @module-tag slow
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { generateIdentity, identityToRecipient } from 'age-encryption'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { decrypterFor } from '../../../../src/cluster/config/identity-file.ts'
+import { loadClusterFile } from '../../../../src/cluster/config/load.ts'
+import { openStore, signingFor } from '../../../../src/cluster/context/open-store.ts'
+import { fingerprint } from '../../../../src/formats/ssh-key.ts'
+import { discover } from '../../../../src/operations/init/discover.ts'
+import { init } from '../../../../src/operations/init/init.ts'
+import { ageFor } from '../../../../src/store/age.ts'
+import { collected, once } from '../../../../src/store/bytes.ts'
+import { mountsOfThisHost } from '../../../../src/store/mounts.ts'
+import { notInstalled, unless } from '../../../utils/needs.ts'
+import { startS3Double } from '../../../utils/s3-double/s3-double.ts'
+import { scratch } from '../../../utils/scratch.ts'
+
+vi.mock('../../../../src/operations/init/discover.ts', () => ({ discover: vi.fn() }))
+vi.mock('../../../../src/store/mounts.ts', { spy: true })
+
+type Flags = Parameters<typeof init>[0]
+
+const access = { user: 'core', jump: undefined, identities: [], knownHosts: [] }
+const dcos = {
+  clusterId: '0b767f2a-77c7-4076-9e05-c6ad8e28c8a0',
+  clusterName: 'orchard',
+  masters: [{ name: 'm1', address: '192.0.2.1' }],
+  agents: [],
+  access,
+  jumpMaster: undefined,
+}
+const member = { name: 'zk1', address: '192.0.2.1', runAs: 'zookeeper', config: '/etc/zoo.cfg', dataDir: '/data' }
+const ensemble = { members: [{ ...member, clientPort: 2181 }], access }
+const identity = await generateIdentity()
+const recipient = await identityToRecipient(identity)
+
+let folder = ''
+const at = (...path: readonly string[]): string => join(folder, ...path)
+const files = () => readdirSync(folder, { recursive: true }).toSorted()
+const written = async () => (await loadClusterFile([{ path: at('dcosctl.yaml'), isFound: false }])).file
+const typeInit = (flags: Partial<Flags>) =>
+  init({ master: 'm1', config: at('dcosctl.yaml'), ...flags } as Flags, '/opt/dcosctl', () => {})
+const withNewKey = () => ({ store: at('backups'), 'new-age-key': at('age.key') })
+
+beforeEach(() => {
+  folder = scratch()
+  vi.stubEnv('XDG_STATE_HOME', scratch())
+  vi.mocked(discover).mockReset().mockResolvedValue(dcos)
+})
+afterEach(() => void vi.unstubAllEnvs())
+
+describe('a new key', () => {
+  test.each([
+    ['DC/OS', dcos, {}],
+    ['an ensemble', ensemble, { master: undefined, zookeeper: 'zk1' }],
+  ])('is private, and opens what the file of %s encrypts', async (_, found, flags) => {
+    vi.mocked(discover).mockResolvedValue(found)
+
+    await typeInit({ ...withNewKey(), ...flags })
+
+    const { store, encryption = 'none' } = await written()
+    const encrypted = ageFor(encryption === 'none' ? [] : encryption)(once(Buffer.from('znodes')))
+    expect(String(await collected((await decrypterFor(at('age.key')))(encrypted), 100))).toBe('znodes')
+    expect(store).toEqual({ directory: at('backups') })
+    expect(['age.key', 'backups'].map(name => statSync(at(name)).mode & 0o777)).toEqual([0o600, 0o700])
+  })
+
+  test('is one for the real age', unless(notInstalled(['age-keygen'])), async () => {
+    await typeInit(withNewKey())
+
+    const publicKey = execFileSync('age-keygen', ['-y', at('age.key')], { encoding: 'utf8' }).trim()
+    expect((await written()).encryption).toEqual([publicKey])
+  })
+
+  test("is to be moved away with the signer's fingerprint, and is never printed", async () => {
+    const answer = await typeInit(withNewKey())
+
+    const own = await signingFor({ signers: [] }, process.env).ownKey()
+    const signer = own.is === 'usable' ? fingerprint(own.key.publicKey) : 'no signing key'
+    for (const words of ['Move this new key off this host', at('age.key'), signer]) {
+      expect(answer.text).toContain(words)
+      expect(answer.notice).toContain(words)
+    }
+    expect(answer.json).toMatchObject({ backups: { store: at('backups'), newAgeKey: at('age.key'), signer } })
+    expect(JSON.stringify(answer) + readFileSync(at('dcosctl.yaml'), 'utf8')).not.toContain('AGE-SECRET-KEY')
+  })
+
+  test('can stand beside keys that exist', async () => {
+    await typeInit({ ...withNewKey(), 'encrypt-to': [recipient, recipient] })
+
+    expect((await written()).encryption).toEqual([expect.stringMatching(/^age1/), recipient])
+  })
+
+  test('may lie in a folder whose name begins like that of the store', async () => {
+    mkdirSync(at('backups-key'))
+
+    await typeInit({ store: at('backups'), 'new-age-key': at('backups-key/age.key') })
+
+    expect(existsSync(at('backups-key/age.key'))).toBe(true)
+  })
+})
+
+test('a relative store is written as an absolute one, because cron starts elsewhere', async () => {
+  await typeInit({ store: relative(process.cwd(), at('backups')), 'no-encryption': true })
+
+  expect(await written()).toMatchObject({ store: { directory: at('backups') }, encryption: 'none' })
+})
+
+test('without the flags, only the cluster file is written, and the last line names them', async () => {
+  const { text, json } = await typeInit({})
+
+  expect(await written()).not.toHaveProperty('store')
+  expect([files(), readdirSync(process.env.XDG_STATE_HOME ?? '')]).toEqual([['dcosctl.yaml'], []])
+  expect(json).not.toHaveProperty('backups')
+  expect(text.split('\n').at(-1)).toMatch(/--store.*--new-age-key.*--encrypt-to.*--no-encryption/)
+})
+
+async function expectRefused(flags: Partial<Flags>, words: string, code = 'USAGE'): Promise<void> {
+  const before = files()
+  const error = await typeInit(flags).catch(thrown => thrown)
+
+  expect(error).toMatchObject({ code, message: expect.stringContaining(words) })
+  expect([error.message, ...error.next].join()).not.toMatch(/AGE-SECRET-KEY|hunter2/)
+  expect(discover).not.toHaveBeenCalled()
+  expect(files()).toEqual(before)
+}
+
+describe('refused before any node is asked', () => {
+  const plain = { 'no-encryption': true }
+
+  test.each<[what: string, flags: () => Partial<Flags>, words: string]>([
+    ['a store alone', () => ({ store: at('backups') }), 'who can read'],
+    ['a key alone', () => ({ 'new-age-key': at('age.key') }), 'where the backups go'],
+    ['a recipient alone', () => ({ 'encrypt-to': [recipient] }), 'where the backups go'],
+    ['no encryption alone', () => plain, 'where the backups go'],
+    ['a key and no encryption', () => ({ ...withNewKey(), ...plain }), 'contradicts'],
+    ['a recipient and no encryption', () => ({ store: at('b'), 'encrypt-to': [recipient], ...plain }), 'contradicts'],
+    ['--from beside them', () => ({ ...withNewKey(), master: undefined, from: folder }), '--from takes'],
+    ['no node', () => ({ ...withNewKey(), master: undefined }), 'Name either'],
+    ['a mistyped recipient', () => ({ store: at('b'), 'encrypt-to': [recipient.slice(0, -1)] }), 'typo'],
+    ['a private key as recipient', () => ({ store: at('b'), 'encrypt-to': [identity] }), 'public key'],
+    ['an empty store', () => ({ store: '', ...plain }), 'neither a folder'],
+    ['another kind of URL', () => ({ store: 'https://me:hunter2@example/b', ...plain }), 'neither a folder'],
+    ['half a URL', () => ({ store: 's3:/backups', ...plain }), 'neither a folder'],
+    ['no bucket', () => ({ store: 's3://', ...plain }), 'names no bucket'],
+    ['credentials as bucket', () => ({ store: 's3://me:hunter2@backups', ...plain }), 'names no bucket'],
+    ['half an endpoint', () => ({ store: 's3://backups', endpoint: 'minio:9000', ...plain }), '--endpoint must'],
+    ['a strange region', () => ({ store: 's3://backups', region: 'eu central', ...plain }), 'not a region'],
+    ['a region for a folder', () => ({ store: at('b'), region: 'eu-west-1', ...plain }), 'are for a bucket'],
+    ['a tilde in the store', () => ({ store: '~/backups', ...plain }), 'did not expand'],
+    ['a store without a parent', () => ({ store: at('nas/backups'), ...plain }), 'There is no folder'],
+    ['the cluster file as store', () => ({ store: at('dcosctl.yaml'), ...plain }), 'names the cluster file'],
+    ['a tilde in the key', () => ({ ...withNewKey(), 'new-age-key': '~/age.key' }), 'did not expand'],
+    ['a key in a bucket', () => ({ ...withNewKey(), 'new-age-key': 's3://b/age.key' }), 'a new file on this host'],
+    ['a key without a folder', () => ({ ...withNewKey(), 'new-age-key': at('keys/age.key') }), 'There is no folder'],
+    ['the cluster file as key', () => ({ ...withNewKey(), 'new-age-key': at('dcosctl.yaml') }), 'for itself'],
+    ['a cluster file without a folder', () => ({ ...withNewKey(), config: at('etc/a.yaml') }), 'There is no folder'],
+  ])('%s', (_, flags, words) => expectRefused(flags(), words))
+
+  test('a file as store', async () => {
+    writeFileSync(at('backups'), '')
+
+    await expectRefused(withNewKey(), 'is not a folder')
+  })
+
+  test('a store on a share that is not mounted', async () => {
+    vi.mocked(mountsOfThisHost).mockResolvedValueOnce({ wanted: [folder], present: ['/'] })
+
+    await expectRefused(withNewKey(), 'not mounted')
+  })
+
+  test.each([
+    ['a file', () => writeFileSync(at('age.key'), 'mine')],
+    ['a link that leads nowhere', () => symlinkSync(at('elsewhere'), at('age.key'))],
+  ])('a key in place of %s', async (_, create) => {
+    create()
+
+    await expectRefused(withNewKey(), 'never overwrites a key')
+  })
+
+  test.each([
+    ['store', 'store/age.key'],
+    ['store', 'store/deep/age.key'],
+    ['store', 'keys/../store/age.key'],
+    ['store', 'to-store/age.key'],
+    ['store', 'to-deep/age.key'],
+    ['to-store', 'store/age.key'],
+    ['store', 'store/to-keys/age.key'],
+    ['new', 'new/age.key'],
+    ['new', 'here/new'],
+    ['.', 'age.key'],
+  ])('the store %s and the key %s', async (store, key) => {
+    for (const name of ['store/deep', 'keys']) mkdirSync(at(name), { recursive: true })
+    const links = { 'to-store': 'store', 'to-deep': 'store/deep', 'store/to-keys': 'keys' }
+    for (const [link, target] of Object.entries(links)) symlinkSync(at(target), at(link))
+    const alias = join(scratch(), 'here')
+    symlinkSync(folder, alias)
+    const typed = key.startsWith('here/') ? join(alias, '..', key) : `${relative(process.cwd(), folder)}/${key}`
+
+    await expectRefused({ store: at(store), 'new-age-key': typed }, 'is in the store')
+  })
+})
+
+describe('after a failure, the same command works', () => {
+  test('if a node did not answer', async () => {
+    vi.mocked(discover).mockRejectedValueOnce(new Error('no answer'))
+
+    await expect(typeInit(withNewKey())).rejects.toThrow('no answer')
+
+    expect(files()).toEqual([])
+    await typeInit(withNewKey())
+  })
+
+  test.each(['dcosctl.yaml', 'age.key'])('if %s appeared meanwhile, which stays as it is', async name => {
+    vi.mocked(discover).mockImplementationOnce(async () => {
+      writeFileSync(at(name), 'theirs')
+      return dcos
+    })
+
+    await expect(typeInit(withNewKey())).rejects.toThrow("can't be written")
+
+    expect([files(), readFileSync(at(name), 'utf8')]).toEqual([[name], 'theirs'])
+    rmSync(at(name))
+    await typeInit(withNewKey())
+  })
+})
+
+describe('a bucket', () => {
+  async function bucketFlags(): Promise<Partial<Flags>> {
+    const { endpoint, accessKey, secretKey, stop } = await startS3Double()
+    onTestFinished(stop)
+    vi.stubEnv('AWS_PROFILE', undefined)
+    vi.stubEnv('AWS_ACCESS_KEY_ID', accessKey)
+    vi.stubEnv('AWS_SECRET_ACCESS_KEY', secretKey)
+    vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true')
+    return { endpoint, 'encrypt-to': [recipient] }
+  }
+
+  test('is written so that it takes objects', async () => {
+    const { text } = await typeInit({ ...(await bucketFlags()), store: 's3://backups/dcos/prod/', region: 'us-east-1' })
+
+    const file = await written()
+    expect(file).toMatchObject({ store: { s3: { bucket: 'backups', prefix: 'dcos/prod' } }, encryption: [recipient] })
+    expect(await (await openStore(file)).put('key', once(Buffer.from('x')))).toMatchObject({ bytes: 1 })
+    expect(text).toContain('Backups go to s3://backups/dcos/prod, encrypted.')
+  })
+
+  test.each([
+    ['s3://backpus', 'there is no bucket backpus'],
+    ['s3://backups/a/../b', 'leads elsewhere'],
+    ['s3://backups//a', 'is empty'],
+  ])('%s is refused before any node is asked', async (store, words) => {
+    await expectRefused({ ...(await bucketFlags()), store }, words, 'REFUSED')
+  })
+})

@@ -1,0 +1,233 @@
+// Draining agents: what the plan says ends, what is refused, what the steps find after a crash, and what a drain waits for.
+import { readFileSync } from 'node:fs'
+import { describe, expect, test } from 'vitest'
+import type { StepContext } from '../../../../src/engine/ports.ts'
+import { activateAgent, drainAgent } from '../../../../src/operations/nodes/drain-agent.ts'
+import { type EndingApp, endingOn, sayEnding } from '../../../../src/operations/nodes/ending-tasks.ts'
+import { planActivate, planDrain } from '../../../../src/operations/nodes/plan-drain.ts'
+import { planText } from '../../../../src/plan/text.ts'
+import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { verdictOf } from '../../cluster/gates/verdict.ts'
+
+const uuid = (digit: number) => `${'0'.repeat(7)}${digit}-0000-4000-8000-000000000000`
+
+/** /web × 3 and /queue × 1 of Marathon, and a broker of Kafka; a1 has one of each. */
+function withTasks(): FakeWorld {
+  const fake = fakeWorld()
+  const on = (agent: number, id: string) => ({ id, slave_id: `68f22737-S${agent}`, state: 'TASK_RUNNING' })
+  const marathon = { id: '68f22737-0001', name: 'marathon', roles: ['*'], connected: true }
+  const kafka = { id: '68f22737-0002', name: 'kafka', roles: ['kafka'], connected: true }
+  fake.frameworks.push(
+    {
+      ...marathon,
+      tasks: [
+        ...[0, 1, 2].map(agent => on(agent, `web.instance-${uuid(agent)}._app.1`)),
+        on(0, `shop_queue.instance-${uuid(3)}._app.1`),
+      ],
+    },
+    { ...kafka, tasks: [on(0, `broker-0__${uuid(4)}`), on(1, `broker-1__${uuid(5)}`)] },
+  )
+  fake.marathon.apps.push({ id: '/shop/queue', instances: 1, tasksRunning: 1, tasksUnhealthy: 0 })
+  fake.marathon.definitions.push({ id: '/web', instances: 3 }, { id: '/shop/queue', instances: 1 })
+  return fake
+}
+
+describe('the plan', () => {
+  test('first says what ends, the most dangerous on top, and how many keep running', async () => {
+    const plan = await planDrain(withTasks().world, { names: ['a1'], grace: '5m', reason: 'new disks' })
+
+    expect(planText(plan)).toMatchInlineSnapshot(`
+      "Drain a1 of orchard
+      Cluster orchard, id aa11bb22-0000-4000-8000-00000000cafe
+
+      These tasks on a1 end
+         - /shop/queue: its only instance. DOWN until it runs elsewhere
+         - /web: 1 of 3 instances; 2 keep running
+         - kafka: 1 of 2 tasks; 1 keeps running
+
+      1. Check Mesos and Marathon
+         ? Mesos: one master leads (waits up to 2 min)
+         ? Mesos: registrar logs recovered (waits up to 2 min)
+         ? Marathon answers, to start apps elsewhere (waits up to 2 min)
+
+      2. Drain the agents, one at a time
+         1 node:
+         a1
+         Steps for a1:
+           > Drain a1
+               tasks get at most 5 min to end by themselves
+           ? Every task on a1 has ended (waits up to 15 min)
+           ? Its apps run elsewhere (waits up to 10 min)
+
+      Notes
+         - Reason: new disks
+         - Tasks that start there before the drain begins end too.
+         - Mesos can't cancel a drain. The agents get no tasks until you activate
+           them.
+      "
+    `)
+  })
+
+  test('keeps new tasks away from all agents, then drains them one at a time', async () => {
+    const { stages } = await planDrain(withTasks().world, { names: ['a1', 'a2'] })
+
+    expect(stages.map(({ id }) => id)).toEqual(['preflight', 'deactivate', 'drain'])
+    expect(stages[2]?.parts[0]).toMatchObject({ kind: 'rolling', atMost: 1, lanes: [{ node: 'a1' }, { node: 'a2' }] })
+  })
+
+  test('knows apps that can run nowhere else, and those that need more than is left', () => {
+    const task = (agent: string, digit: number, app: string) => ({
+      id: `${app}.${uuid(digit)}`,
+      agent,
+      hasEnded: false,
+      framework: { id: 'F', name: 'marathon', connected: true },
+    })
+    const app = (id: string, definition: object) => ({
+      kind: 'app' as const,
+      id,
+      dependsOn: [],
+      definition: { id, instances: 2, ...definition },
+    })
+    const upgradeStrategy = { minimumHealthCapacity: 0.6 }
+
+    const ending = endingOn([{ name: 'a1', id: 'S0' }], {
+      tasks: [
+        task('S0', 1, 'db'),
+        task('S1', 2, 'db'),
+        task('S0', 3, 'pay'),
+        task('S1', 4, 'pay'),
+        task('S1', 5, 'web'),
+      ],
+      apps: [
+        app('/db', { container: { volumes: [{ hostPath: '/x' }, { persistent: { size: 9 } }] } }),
+        app('/pay', { container: { volumes: [{ hostPath: '/x' }] }, upgradeStrategy }),
+      ],
+      marathon: 'F',
+    })
+
+    expect(ending).toMatchObject([
+      { name: '/db', isBound: true, all: 2, atLeast: 0 },
+      { name: '/pay', isBound: false, all: 2, atLeast: 2 },
+    ])
+  })
+
+  const ending: EndingApp = {
+    name: '/db',
+    kind: 'app',
+    on: [{ node: 'a1', count: 1 }],
+    all: 4,
+    isBound: false,
+    atLeast: 0,
+  }
+  test.each<[string, Partial<EndingApp>]>([
+    ['/db: 1 of 4 instances; 3 keep running', {}],
+    ['/db: 1 of 4 instances. DOWN until you activate the agent: its data is there', { isBound: true }],
+    ['/db: 1 of 4 instances; 3 keep running, FEWER than the 4 it wants', { atLeast: 4 }],
+    ['/db: its only instance. DOWN until it runs elsewhere', { all: 1 }],
+    [
+      '/db: 3 of 4 instances (2 on a1, 1 on a2); 2 keep running',
+      {
+        on: [
+          { node: 'a1', count: 2 },
+          { node: 'a2', count: 1 },
+        ],
+      },
+    ],
+  ])('says %s', (said, more) => {
+    expect(sayEnding({ ...ending, ...more })).toBe(said)
+  })
+})
+
+describe('is refused', () => {
+  test('a master, and an agent that is not active', async () => {
+    const fake = withTasks()
+    fake.agent('a2').active = false
+
+    await expect(planDrain(fake.world, { names: ['m2'] })).rejects.toThrow('m2 is a master. Only agents')
+    await expect(planDrain(fake.world, { names: ['a2'] })).rejects.toThrow("a2 is not active, so Mesos can't end")
+  })
+
+  test('to activate an agent that is still draining', async () => {
+    const fake = withTasks()
+    fake.agent('a2').drain = 'DRAINING'
+
+    await expect(planActivate(fake.world, ['a2'])).rejects.toThrow('a2 is still draining')
+  })
+})
+
+describe('the steps', () => {
+  const context: StepContext = {
+    run: 'r',
+    part: 'agents/a1/drain',
+    attempt: 1,
+    token: 1,
+    signal: new AbortController().signal,
+    say: () => {},
+  }
+  const agent = { node: 'a1', id: '68f22737-S0' }
+  const [draining, activating] = [
+    { do: 'drain-agent', ...agent, grace: null } as const,
+    { do: 'activate-agent', ...agent } as const,
+  ]
+
+  test('are found done after a crash', async () => {
+    const { world, agent: agentOf } = fakeWorld()
+    expect(await activateAgent.look(activating, world, context)).toBe('in-place')
+    expect(await drainAgent.look(draining, world, context)).toBe('absent')
+
+    expect(await drainAgent.perform(draining, world, context)).toBe('a1 is draining')
+    expect(await drainAgent.look(draining, world, context)).toBe('in-place')
+    await expect(activateAgent.perform(activating, world, context)).rejects.toThrow('still in the DRAINING state')
+
+    agentOf('a1').drain = 'DRAINED'
+    expect(await activateAgent.look(activating, world, context)).toBe('absent')
+    expect(await activateAgent.perform(activating, world, context)).toBe('a1 is active')
+  })
+
+  test('leave it to you where Mesos no longer lists the agent', async () => {
+    const fake = fakeWorld()
+    fake.agents.splice(0, 1)
+
+    expect(await drainAgent.look(draining, fake.world, context)).toMatchObject({
+      unclear: 'a1 is not registered with Mesos (68f22737-S0)',
+    })
+  })
+})
+
+describe('a drain that does not end', () => {
+  const ask = (fake: FakeWorld) =>
+    verdictOf(fake, { ask: 'agent-standing', node: 'a1', id: '68f22737-S0', is: 'drained' })
+
+  test('waits for tasks, and names them', async () => {
+    const fake = withTasks()
+    fake.agent('a1').drain = 'DRAINING'
+
+    expect(await ask(fake)).toMatchObject({
+      well: false,
+      saw: '3 tasks still running on a1: /web, /shop/queue, kafka',
+      remedy: expect.stringContaining('dcosctl node logs a1'),
+    })
+  })
+
+  test('waits for a scheduler that is gone, as a real one did', async () => {
+    const recorded = new URL(
+      '../../../fixtures/mesos/recorded/drain/without_scheduler/frameworks.json',
+      import.meta.url,
+    )
+    const [gone] = JSON.parse(readFileSync(recorded, 'utf8')).frameworks
+    const fake = fakeWorld()
+    fake.agent('a1').drain = 'DRAINING'
+    fake.agent('a1').id = gone.tasks[0].slave_id
+    fake.frameworks.push({ ...gone, roles: ['lab'] })
+
+    const check = { ask: 'agent-standing', node: 'a1', id: fake.agent('a1').id, is: 'drained' } as const
+    expect(await verdictOf(fake, check)).toMatchObject({ remedy: 'start the scheduler of slowstop again' })
+  })
+
+  test('may need a restart of the agent, if its last framework was removed', async () => {
+    const fake = fakeWorld()
+    fake.agent('a1').drain = 'DRAINING'
+
+    expect(await ask(fake)).toMatchObject({ remedy: expect.stringContaining('restart its agent') })
+  })
+})

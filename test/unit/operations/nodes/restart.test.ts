@@ -1,0 +1,153 @@
+// Restarting nodes: what is planned, what is refused, and what the step does with a restart that was cut off.
+import { describe, expect, test } from 'vitest'
+import { serviceAnswers } from '../../../../src/cluster/gates/service-answers.ts'
+import type { StepContext } from '../../../../src/engine/ports.ts'
+import { planRestart } from '../../../../src/operations/nodes/plan-restart.ts'
+import { restartNode } from '../../../../src/operations/nodes/restart-node.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+
+const reason = 'new certificates'
+const plan = (fake = fakeWorld(), ...names: readonly string[]) => planRestart(fake.world, { names, reason }, 'ann')
+
+const rollings = ({ stages }: DcosPlan) =>
+  stages.flatMap(({ parts }) => parts).flatMap(part => (part.kind === 'rolling' ? [part] : []))
+
+describe('the plan', () => {
+  test('masters go one at a time and leaders last, then agents as many at once as the cluster file allows', async () => {
+    const fake = fakeWorld({ agents: 4, file: { upgrade: { agents: { atMost: 2 } } } })
+    fake.leaders({ zookeeper: 'm2', mesos: 'm1', marathon: 'm1' })
+
+    const [masters, agents] = rollings(await plan(fake, 'a3', 'm1', 'a1', 'm3', 'm2'))
+
+    expect(masters).toMatchObject({ order: 'by-rank', atMost: 1 })
+    expect(masters?.lanes.map(({ node }) => node)).toEqual(['m3', 'm2', 'm1'])
+    expect(agents).toMatchObject({ order: 'as-listed', atMost: 2 })
+    expect(agents?.lanes.map(({ node }) => node)).toEqual(['a1', 'a3'])
+  })
+
+  test('a master waits for all others, also for those that are not restarted', async () => {
+    const [masters] = rollings(await plan(fakeWorld(), 'm2'))
+    const [first, second] = masters?.lanes[0]?.parts ?? []
+
+    expect(first).toMatchObject({ check: { ask: 'others-are-well', others: ['m1', 'm3'] } })
+    expect(second).toMatchObject({ id: 'masters/m2/restart', action: { do: 'restart-node', node: 'm2' } })
+  })
+
+  test('agents have to find a new leader when masters restart, so all of them are asked for between masters and at the end', async () => {
+    const made = await plan(fakeWorld({ agents: 3 }), 'm1', 'm2')
+
+    const [masters] = rollings(made)
+    for (const lane of masters?.lanes ?? [])
+      expect(lane.parts.at(-1)).toMatchObject({ check: { ask: 'agents-registered', wanted: 'all-known' } })
+    const compared = (of: DcosPlan) =>
+      of.stages.at(-1)?.parts.flatMap(part => (part.kind === 'gate' && 'baseline' in part.check ? [part.check] : []))
+    const named = (...nodes: readonly string[]) => [{ baseline: { agents: nodes.map(node => ({ node })) } }]
+    expect(compared(made)).toMatchObject(named('a1', 'a2', 'a3'))
+    expect(compared(await plan(fakeWorld({ agents: 3 }), 'a2'))).toMatchObject(named('a2'))
+  })
+
+  test('the reason stands in it', async () => {
+    expect((await plan(fakeWorld(), 'a1')).notes).toContain('Reason: new certificates')
+  })
+
+  test('an agent that is not active can be restarted; all others have to be active', async () => {
+    const fake = fakeWorld()
+    fake.agent('a2').active = false
+
+    const gates = (await plan(fake, 'a2')).stages[0]?.parts.flatMap(part => (part.kind === 'gate' ? [part.check] : []))
+
+    expect(gates).toContainEqual({ ask: 'agents-registered', wanted: ['a1', 'a3'] })
+  })
+})
+
+describe('is refused', () => {
+  test('the only master, unless the outage is accepted', async () => {
+    const fake = fakeWorld({ masters: 1 })
+    await expect(plan(fake, 'm1')).rejects.toMatchObject({ code: 'REFUSED' })
+
+    const accept = ['single-master-outage']
+    const accepted = await planRestart(fake.world, { names: ['m1'], reason, accept }, 'ann')
+
+    expect(accepted.accepted).toEqual([{ what: 'single-master-outage', by: 'ann', reason }])
+  })
+
+  test('an agent that Mesos does not list', async () => {
+    const fake = fakeWorld()
+    fake.agents.splice(1, 1)
+
+    await expect(plan(fake, 'a2')).rejects.toThrow('a2 is not registered with Mesos')
+  })
+
+  test('a node on which a package installation was interrupted', async () => {
+    const fake = fakeWorld()
+    fake.node('m2').swap = 'install_progress'
+
+    await expect(plan(fake, 'm2')).rejects.toThrow('A package installation was interrupted on m2')
+  })
+})
+
+describe('the step', () => {
+  const action = { do: 'restart-node', node: 'm1', role: 'master' } as const
+  const context = (more: Partial<StepContext> = {}): StepContext => ({
+    run: 'r1',
+    part: 'masters/m1/restart',
+    attempt: 1,
+    token: 7,
+    signal: new AbortController().signal,
+    say: () => {},
+    ...more,
+  })
+
+  test('restarts the node once, and a resume sees that', async () => {
+    const { world, node } = fakeWorld()
+    expect(await restartNode.look(action, world, context())).toBe('absent')
+
+    expect(await restartNode.perform(action, world, context())).toBe('the DC/OS services of m1 were restarted')
+
+    expect(node('m1').steps.script).toContain('systemctl restart')
+    expect(await restartNode.look(action, world, context())).toBe('in-place')
+  })
+
+  test('is found at work by a resume, and not begun beside another one', async () => {
+    const { world, node } = fakeWorld()
+    node('m1').steps.begun.set('/var/lib/dcosctl/r1/masters_2fm1_2frestart', {
+      script: '',
+      state: 'running',
+      exit: 0,
+      output: '',
+    })
+
+    expect(await restartNode.look(action, world, context({ run: 'r2' }))).toMatchObject({
+      unclear: expect.stringContaining('No second script was started'),
+    })
+  })
+
+  test('that was cut off fails, and its next try starts the services again first', async () => {
+    const { world, node } = fakeWorld()
+    node('m1').steps.becomes = { exit: 1, output: 'Job for dcos-exhibitor.service failed\n' }
+    await expect(restartNode.perform(action, world, context())).rejects.toThrow('Job for dcos-exhibitor.service failed')
+
+    node('m1').steps.becomes = { exit: 0, output: '' }
+    const again = context({ attempt: 2 })
+    expect(await restartNode.look(action, world, again)).toBe('absent')
+    await restartNode.perform(action, world, again)
+
+    expect(node('m1').steps.begun.size).toBe(2)
+  })
+})
+
+test.each([
+  ['closed', true],
+  ['follower', false],
+  ['not-serving', false],
+] as const)('a ZooKeeper that is %s may be restarted alone: %s', async (zookeeper, well) => {
+  const fake = fakeWorld({ file: { zookeeper: { sessionTimeout: '0.2s' } } })
+  fake.node('m2').zookeeper = zookeeper
+
+  const { stages } = await planRestart(fake.world, { names: ['m2'], service: 'zookeeper', reason }, 'ann')
+
+  const first = stages[0]?.parts[0]
+  if (first?.kind !== 'gate' || first.check.ask !== 'service-answers') throw new Error('it must look first')
+  expect(await serviceAnswers(first.check, fake.world, new AbortController().signal)).toMatchObject({ well })
+})

@@ -1,0 +1,51 @@
+// A host key is compared before it is replaced.
+import { createHmac } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { HostKeyChanged } from '../../../../src/clients/ssh/errors.ts'
+import { keysFor, parseKnownHosts, verifyKey } from '../../../../src/clients/ssh/known-hosts.ts'
+import { fingerprint, publicKeyText } from '../../../../src/formats/ssh-key.ts'
+import { trustNode } from '../../../../src/operations/nodes/trust-node.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { ownKey, strangersKey } from '../../../utils/signing.ts'
+
+const [old, fresh, host] = [ownKey.publicKey, strangersKey.publicKey, '127.0.0.11']
+const hashed = `|1|${btoa('salt')}|${createHmac('sha1', 'salt').update(host).digest('base64')}`
+
+function reinstalled(...names: readonly string[]) {
+  const file = join(scratch(), 'known_hosts')
+  writeFileSync(file, names.map(name => `${name} ${publicKeyText(old)}`).join('\n'))
+  const { world } = fakeWorld()
+  const changed = new HostKeyChanged('m1', { what: 'changed' }, { host, port: 22, key: fresh, file, oldIn: [file] })
+  return {
+    trust: (given: string) =>
+      trustNode({ ...world, hosts: { ...world.hosts, host: () => Promise.reject(changed) } }, 'm1', given),
+    verdict: (name: string, key: Buffer) =>
+      verifyKey(keysFor(parseKnownHosts(readFileSync(file, 'utf8'), file), name, 22), key).is,
+  }
+}
+
+test.each([[host, '127.0.0.12'], [hashed, '127.0.0.12'], [`${host},127.0.0.12`], ['127.0.0.*']])(
+  'the new key replaces the old one of %s, and other hosts keep theirs',
+  async (...names) => {
+    const { trust, verdict } = reinstalled(...names)
+
+    await trust(`256 ${fingerprint(fresh)} root@m1 (ED25519)`)
+
+    expect([verdict(host, fresh), verdict(host, old), verdict('127.0.0.12', old)]).toEqual([
+      'known',
+      'changed',
+      'known',
+    ])
+  },
+)
+
+test.each(['yes', '', fingerprint(old)])('the answer "%s" changes nothing', async given => {
+  const { trust, verdict } = reinstalled(host)
+
+  await expect(trust(given)).rejects.toMatchObject({ code: 'REFUSED' })
+
+  expect([verdict(host, fresh), verdict(host, old)]).toEqual(['changed', 'known'])
+})

@@ -1,0 +1,239 @@
+// The second backup of an upgrade, and the copies of both: the real engine and stores, and a few objects of a fake cluster.
+// @module-tag slow
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, expect, test, vi } from 'vitest'
+import { upgrade } from '../../../../runbooks/upgrade.ts'
+import { takeBackup } from '../../../../src/backup/create/take-backup.ts'
+import type { World } from '../../../../src/cluster/context/world.ts'
+import { noLock } from '../../../../src/cluster/lock/acquire.ts'
+import { execute, resume } from '../../../../src/engine/engine.ts'
+import type { RunEvent } from '../../../../src/engine/events.ts'
+import type { Ports } from '../../../../src/engine/ports.ts'
+import { fold } from '../../../../src/engine/state.ts'
+import { systemClock } from '../../../../src/engine/system-clock.ts'
+import type { Action, ActionOf } from '../../../../src/plan/actions.ts'
+import type { Check } from '../../../../src/plan/checks.ts'
+import { planDifferences } from '../../../../src/plan/compare.ts'
+import { listPartNames, omitAddedSteps } from '../../../../src/plan/older-plans.ts'
+import { performers } from '../../../../src/runs/actions.ts'
+import { checkers } from '../../../../src/runs/checks.ts'
+import { choose } from '../../../../src/runs/choose-node.ts'
+import { reportRun } from '../../../../src/runs/report.ts'
+import { readManifest } from '../../../../src/store/backups.ts'
+import { manifestName } from '../../../../src/store/manifest.ts'
+import { type Store, StoreError } from '../../../../src/store/store.ts'
+import { fakeWorld } from '../../../utils/fake-world.ts'
+import { factsOf, optionsFor } from '../../runbooks/facts.ts'
+import { freshStore } from '../../store/sample-backup.ts'
+
+const run = '2026-11-20T020000Z-7f3a'
+const facts = factsOf({ masters: 3, agents: 1 })
+const { perform } = takeBackup
+
+afterEach(() => void vi.restoreAllMocks())
+
+/** Only the steps of the two stages with backups. */
+function setUp(copies: readonly string[] = ['offsite']) {
+  const [main, offsite] = [freshStore(), freshStore()]
+  const fake = fakeWorld({ store: main, file: { copies: { offsite: { directory: offsite.where } } } })
+  const options = optionsFor(facts)
+  const whole = upgrade(facts, { ...options, backup: { ...options.backup, store: main.where }, copies })
+  const stages = whole.stages
+    .filter(({ id }) => id.startsWith('backup'))
+    .map(stage => ({ ...stage, parts: stage.parts.filter(({ kind }) => kind === 'step') }))
+  const taken: ActionOf<'take-backup'>[] = []
+  const hooks = { afterSecond: (_folder: string): void => {}, absent: [] as { what: string; why: string }[] }
+  vi.spyOn(takeBackup, 'perform').mockImplementation(async (action, world, context) => {
+    taken.push(action)
+    const objects = action.objects.filter(({ what }) => what === 'mesos-registry')
+    const evidence = await perform({ ...action, objects, absent: hooks.absent }, world, context)
+    if (context.run !== run) hooks.afterSecond(join(main.where, 'orchard', context.run))
+    return evidence
+  })
+  const disk: RunEvent[] = []
+  const { signal } = new AbortController()
+  const ports: Ports<Action, Check, World> = {
+    by: { user: 'ann', host: 'control', pid: 1 },
+    world: fake.world,
+    performers,
+    checkers,
+    choose,
+    journal: { append: async events => void disk.push(...events) },
+    clock: systemClock,
+    hold: noLock.hold,
+    interruption: { stop: signal, detach: signal },
+    stepEnded: () => {},
+    tell: () => {},
+    rendererFailed: () => {},
+  }
+  const state = () => fold(disk) ?? expect.unreachable()
+  return {
+    ...{ fake, main, offsite, taken, hooks, disk },
+    start: async () => reportRun({ run, outcome: await execute({ ...whole, stages }, run, ports), state: state() }),
+    resume: async () => reportRun({ run, outcome: await resume(state(), ports), state: state() }),
+  }
+}
+
+const namesIn = ({ where }: { readonly where: string }) =>
+  readdirSync(join(where, 'orchard')).filter(name => name.startsWith('20'))
+
+test('it has a name of its own, from when it was taken, and both go to every store', async () => {
+  const { start, main, offsite } = setUp()
+  const before = new Date().toISOString().slice(0, 19).replaceAll(':', '')
+
+  const { json, text, ending } = await start()
+
+  expect(ending).toBeUndefined()
+  expect(json.warnings).toBeUndefined()
+  expect((json.secondBackup ?? '') > before).toBe(true)
+  for (const store of [main, offsite]) expect(namesIn(store)).toEqual([run, json.secondBackup].toSorted())
+  expect(text).toContain(`Backup ${json.secondBackup} has the upgraded masters.`)
+  expect(text).not.toContain('take a new backup')
+})
+
+test('its sources are chosen by who leads then', async () => {
+  const { start, fake, taken } = setUp()
+  for (const node of fake.masters.map(fake.node)) {
+    const leads = node.name === 'm2'
+    Object.assign(node, { zookeeper: leads ? 'leader' : 'follower', mesos: leads ? 'leading' : 'standby' })
+    node.namesLeader = fake.node('m2').address
+  }
+
+  await start()
+
+  const sources = taken.map(({ objects }) => Object.fromEntries(objects.map(({ what, from }) => [what, from])))
+  expect(sources).toMatchObject([
+    { 'mesos-registry': 'm1', 'zookeeper-files': 'm2' },
+    { 'mesos-registry': 'm2', 'zookeeper-files': 'm3' },
+  ])
+})
+
+test.each([
+  ['step-started', 'nothing', 3],
+  ['step-named', 'half a backup', 3],
+  ['step-named', 'a backup', 2],
+  ['step-finished', 'a backup', 2],
+])('killed after %s with %s in the store, a resume leaves exactly one', async (last, left, takes) => {
+  const { start, resume, main, offsite, disk, taken } = setUp()
+  const name = (await start()).json.secondBackup ?? ''
+  disk.length = 1 + disk.findIndex(at => at.event === last && 'part' in at && at.part === 'backup-2/take')
+  rmSync(join(offsite.where, 'orchard', name), { recursive: true })
+  if (left !== 'a backup')
+    rmSync(join(main.where, 'orchard', name, left === 'nothing' ? '' : manifestName), { recursive: true })
+
+  const { json } = await resume()
+
+  expect(json.warnings).toBeUndefined()
+  expect(taken).toHaveLength(takes)
+  for (const store of [main, offsite]) expect(namesIn(store)).toEqual([run, json.secondBackup].toSorted())
+})
+
+test('its check looks at that very backup, and a failure is a warning', async () => {
+  const { start, hooks } = setUp()
+  hooks.afterSecond = folder => writeFileSync(join(folder, 'mesos/registry.json.zst'), '')
+
+  const { json, text, ending } = await start()
+
+  expect(ending).toBeUndefined()
+  expect(json.secondBackup).toBeUndefined()
+  expect(json.warnings?.[0]).toEqual({ part: 'backup-2/take', error: expect.stringContaining('mesos/registry.json') })
+  expect(text).toContain('Warning: the backup of the upgraded masters failed')
+  expect(text.split('take a new backup')).toHaveLength(2)
+})
+
+test('one that lacks something is a warning, and is copied all the same', async () => {
+  const { start, hooks, offsite } = setUp()
+  hooks.absent = [{ what: 'iam/iam.sql', why: 'it timed out' }]
+
+  const { json } = await start()
+
+  expect(json.warnings).toEqual([{ part: 'backup-2/take', error: expect.stringContaining('lacks iam/iam.sql') }])
+  expect(namesIn(offsite)).toHaveLength(2)
+})
+
+test('a store that is down is a warning for each copy', async () => {
+  const { start, offsite } = setUp()
+  rmSync(offsite.where, { recursive: true })
+  writeFileSync(offsite.where, '')
+
+  const { json, text, ending } = await start()
+
+  expect(ending).toBeUndefined()
+  expect(json.secondBackup).toBeDefined()
+  expect(json.warnings).toMatchObject([{ part: 'backup/copy' }, { part: 'backup-2/copy' }])
+  expect(text).toContain('dcosctl backup copy')
+})
+
+/** The main store takes the first backup. Then it fails in that method, until `repair`. */
+function setUpWithFailingMain(method: 'check' | 'put', copies?: readonly string[]) {
+  const all = setUp(copies)
+  const { main, disk } = all
+  const works = { check: main.check, put: main.put }
+  const isSecond = () => disk.some(at => 'part' in at && at.part === 'backup-2/take')
+  const fail = () => Promise.reject(new StoreError('denied', main.where, 'it is read-only'))
+  const failing: Pick<Store, 'check' | 'put'> = {
+    check: () => (isSecond() && method === 'check' ? fail() : works.check()),
+    put: (key, body) => (isSecond() ? fail() : works.put(key, body)),
+  }
+  Object.assign(main, failing)
+  return { ...all, repair: () => void Object.assign(main, works) }
+}
+
+test.each(['check', 'put'] as const)('if the main store fails at %s, it goes to the next one', async method => {
+  const { start, main, offsite } = setUpWithFailingMain(method)
+
+  const { json, text, ending } = await start()
+
+  expect(ending).toBeUndefined()
+  expect(namesIn(offsite)).toEqual([run, json.secondBackup].toSorted())
+  expect(await readManifest(main, 'orchard', json.secondBackup ?? '')).toMatchObject({ missing: true })
+  expect(json.warnings).toEqual([
+    { part: 'backup-2/copy', error: expect.stringMatching(/not copied to main: .*it is read-only.* is in offsite/) },
+  ])
+  expect(text).toContain('dcosctl backup copy')
+  expect(text).not.toContain('take a new backup')
+})
+
+test('it goes to no store that the plan does not name', async () => {
+  const { start, offsite } = setUpWithFailingMain('put', [])
+
+  const { json } = await start()
+
+  expect(json.warnings).toMatchObject([{ part: 'backup-2/take' }])
+  expect(readdirSync(offsite.where)).toEqual([])
+})
+
+test.each([
+  ['half a backup', 'is back', 3],
+  ['half a backup', 'still fails', 3],
+  ['a backup', 'is back', 2],
+  ['a backup', 'still fails', 2],
+])('killed with %s in the next store, and the main one %s: a resume leaves exactly one', async (left, is, takes) => {
+  const { start, resume, repair, main, offsite, disk, taken } = setUpWithFailingMain('check')
+  const name = (await start()).json.secondBackup ?? ''
+  disk.length = 1 + disk.findLastIndex(at => at.event === 'step-named')
+  if (left !== 'a backup') rmSync(join(offsite.where, 'orchard', name, manifestName))
+  if (is === 'is back') repair()
+
+  const { json } = await resume()
+
+  expect(taken).toHaveLength(takes)
+  expect(namesIn(offsite)).toEqual([run, json.secondBackup].toSorted())
+  expect(namesIn(main)).toEqual(is === 'is back' ? namesIn(offsite) : [run])
+  expect(json.warnings ?? []).toHaveLength(is === 'is back' ? 0 : 1)
+})
+
+test('it comes between masters and agents, but not for a new configuration, or a plan that was saved without it', () => {
+  const options = { ...optionsFor(facts), copies: ['offsite'] }
+  const now = upgrade(facts, options)
+  const reconfigure = upgrade(facts, { ...options, script: { ...options.script, to: options.script.from } })
+  const { stages } = upgrade(facts, optionsFor(facts))
+  const saved = { ...now, stages: stages.filter(({ id }) => id !== 'backup-2') }
+
+  expect(now.stages.map(({ id }) => id).slice(2, 5)).toEqual(['masters', 'backup-2', 'agents'])
+  expect(listPartNames(reconfigure).has('take-second-backup')).toBe(false)
+  expect(listPartNames(reconfigure).has('copy-backup')).toBe(true)
+  expect(omitAddedSteps(saved, now)).toEqual(saved)
+  expect(planDifferences(saved, omitAddedSteps(saved, now))).toEqual([])
+})

@@ -1,0 +1,84 @@
+// `upgrade --rehearse` with the real runbook, engine and actions, on a fake cluster.
+// @module-tag slow
+import { expect, test, vi } from 'vitest'
+import type { withSeparateLogin } from '../../../../src/cluster/context/separate-login.ts'
+import { execute } from '../../../../src/engine/engine.ts'
+import { fold } from '../../../../src/engine/state.ts'
+import { systemClock } from '../../../../src/engine/system-clock.ts'
+import { planRehearsal } from '../../../../src/operations/upgrade/plan.ts'
+import { reportRehearsal } from '../../../../src/operations/upgrade/rehearsal/report.ts'
+import { parsePlan } from '../../../../src/plan/dcos-plan.ts'
+import { performers } from '../../../../src/runs/actions.ts'
+import { checkers } from '../../../../src/runs/checks.ts'
+import { choose } from '../../../../src/runs/choose-node.ts'
+import { sha256 } from '../../../../src/store/bytes.ts'
+import { directoryStore } from '../../../../src/store/directory.ts'
+import { type FakeWorld, fakeWorld } from '../../../utils/fake-world.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { FakeCluster } from '../../engine/fake-cluster.ts'
+import { type Disk, Workstation } from '../../engine/workstation.ts'
+
+vi.mock('../../../../src/cluster/context/separate-login.ts', () => ({
+  withSeparateLogin: (async (world, node, work) => work(await world.hosts.host(node))) as typeof withSeparateLogin,
+}))
+
+const nodes = ['m1', 'm2', 'm3', 'a1', 'a2', 'a3']
+
+async function rehearse(change: (fake: FakeWorld) => void = () => {}) {
+  const fake = fakeWorld({ store: directoryStore(scratch()) })
+  const script = 'echo "ERROR: Expecting to upgrade DC/OS from 2.1.1 to 2.2.1. Version found on node: $found"\n'
+  for (const node of nodes) Object.assign(fake.node(node), { version: '2.1.1', script, scriptDigest: sha256(script) })
+  change(fake)
+  const plan = parsePlan(await planRehearsal(fake.world, { scriptUrl: 'http://bootstrap.example/upgrade.sh' }))
+  const disk: Disk = []
+  const { ports } = new Workstation(new FakeCluster([]), disk)
+  await execute(plan, 'run-1', { ...ports, performers, checkers, choose, world: fake.world, clock: systemClock })
+  const state = fold(disk)
+  if (!state) throw new Error('the run did not begin')
+  return { fake, ...reportRehearsal(state) }
+}
+
+test('on a healthy cluster it runs a step on every node, and removes it', async () => {
+  const ran: string[] = []
+  const { fake, text, ending } = await rehearse(({ node }) => {
+    for (const name of nodes) node(name).steps.becomes = { exit: 0, output: 'fine\n', effect: () => ran.push(name) }
+  })
+
+  expect([text, ending]).toEqual(['The rehearsal found no problem on 6 nodes. Run run-1.', undefined])
+  expect(ran.toSorted()).toEqual(nodes.toSorted())
+  expect(nodes.map(name => fake.node(name).steps.begun.size)).toEqual([0, 0, 0, 0, 0, 0])
+})
+
+test('it ends the step that a killed rehearsal has left, and no other', async () => {
+  const { fake, json } = await rehearse(({ node }) => {
+    const running = { script: '', state: 'running', exit: 0, output: '' } as const
+    node('a1').steps.begun.set('/var/lib/dcosctl/killed/nodes_2fa1_2frehearse', { ...running })
+    node('a2').steps.begun.set('/var/lib/dcosctl/abandoned/agents_2fa2_2fupgrade', { ...running })
+  })
+
+  expect(json.problems.map(({ node }) => node)).toEqual(['a2'])
+  expect(['a1', 'a2'].map(name => fake.node(name).steps.begun.size)).toEqual([0, 1])
+})
+
+test('it lists the problems of the cluster and of all nodes at once, and exits with 3', async () => {
+  const { text, json, ending } = await rehearse(({ node }) => {
+    node('m3').recovered = false
+    node('m2').version = '2.0.6'
+    for (const name of ['m2', 'a1', 'a3']) node(name).steps.becomes = { exit: 1, output: 'it lacks 1 of 9 packages\n' }
+    node('a1').settings = ['file=/var/lib/dcos/mesos-slave-common', 'MESOS_ATTRIBUTES=rack:r2']
+    node('a2').steps.isDiskFull = true
+  })
+
+  expect(text).toMatchInlineSnapshot(`
+    "The rehearsal found 5 problems:
+      * "Mesos: registrar logs recovered" fails: m3 has not recovered its registrar
+        log (registrar/log/recovered = 0)
+      * m2: it runs 2.0.6, and the script upgrades from 2.1.1; it lacks 1 of 9
+        packages
+      * a1, a3: it lacks 1 of 9 packages
+      * a1: the agent on a1 would not start again: rack is r1 and would become r2
+      * a2: starting on a2 ended with exit 1: sh: 51: printf: printf: I/O error"
+  `)
+  expect(json.problems.map(({ node }) => node)).toEqual([null, 'm2', 'a1', 'a1', 'a2', 'a3'])
+  expect(ending?.exitCode).toBe(3)
+})

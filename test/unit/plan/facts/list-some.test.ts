@@ -1,0 +1,15 @@
+// Lists of nodes are short enough to be read.
+import { expect, test } from 'vitest'
+import { listSome } from '../../../../src/base/text/list-some.ts'
+
+test('up to five are named, more are counted', () => {
+  expect(listSome([])).toBe('')
+  expect(listSome(['a1', 'a2', 'a3', 'a4', 'a5'])).toBe('a1, a2, a3, a4, a5')
+  expect(listSome(['a1', 'a2', 'a3', 'a4', 'a5', 'a6'])).toBe('a1, a2, a3, a4, a5 and 1 more')
+  expect(
+    listSome(
+      Array.from({ length: 10_000 }, (_, index) => `a${index + 1} is ill`),
+      '; ',
+    ),
+  ).toBe('a1 is ill; a2 is ill; a3 is ill; a4 is ill; a5 is ill and 9995 more')
+})

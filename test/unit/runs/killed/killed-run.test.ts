@@ -1,0 +1,169 @@
+// kill -9 before and after every write of a run's journal: what it left locked is released by the next run of this workstation, or by hand.
+// @module-tag slow
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
+import { bootClock } from '../../../../src/clients/zookeeper/session/clock.ts'
+import { openSession, type Session } from '../../../../src/clients/zookeeper/session/session.ts'
+import { lockHeld } from '../../../../src/cluster/lock/held.ts'
+import { takeClaim } from '../../../../src/cluster/lock/zookeeper/claim.ts'
+import { paths } from '../../../../src/cluster/lock/zookeeper/format.ts'
+import { readLockState } from '../../../../src/cluster/lock/zookeeper/lock-state.ts'
+import { listRuns, runsFolder } from '../../../../src/engine/runs.ts'
+import type { DcosPlan } from '../../../../src/plan/dcos-plan.ts'
+import { knownRun } from '../../../../src/runs/find-run.ts'
+import { reportRun, runRows } from '../../../../src/runs/report.ts'
+import { abandonRun, resumeRun } from '../../../../src/runs/resume.ts'
+import { runToEnd } from '../../../../src/runs/run-to-end.ts'
+import { startRun } from '../../../../src/runs/start.ts'
+import { lockNotListed } from '../../../../src/runs/unlisted-lock.ts'
+import { unless } from '../../../utils/needs.ts'
+import { scratch } from '../../../utils/scratch.ts'
+import { type Ensemble, ensembleUnavailable, startEnsemble } from '../../clients/zookeeper/ensemble.ts'
+import { planFor, worldAt } from './world.ts'
+
+const preload = join(import.meta.dirname, '../../store/kill/die-at-file-call.ts')
+const program = join(import.meta.dirname, 'program.ts')
+
+let ensemble: Ensemble
+let session: Session
+let port = 0
+beforeAll(async () => {
+  if (ensembleUnavailable) return
+  ensemble = await startEnsemble({ members: 1, tickTime: 200 })
+  port = ensemble.members[0]?.port ?? 0
+  session = await openSession({ dial: ensemble.members, timeoutMs: 4000, clock: bootClock })
+  await session.create('/cluster-id', Buffer.from(worldAt(port).file.cluster.id), 'persistent')
+})
+afterAll(async () => {
+  await session?.close()
+  await ensemble?.stop()
+})
+beforeEach(async () => {
+  vi.stubEnv('XDG_STATE_HOME', scratch())
+  if (!ensembleUnavailable) await unlock()
+})
+
+/** As if nobody had ever held it. */
+async function unlock(): Promise<void> {
+  for (const path of [paths.claim, paths.holder]) if (await session.exists(path)) await session.delete(path, -1)
+}
+
+type How = Pick<DcosPlan, 'lock' | 'onFailure'>
+const backup: How = { lock: 'changing', onFailure: 'end' }
+const upgrade: How = { lock: 'changing', onFailure: 'pause' }
+
+/** Before or after its journal was written for the n-th time. */
+async function killed(at: string, { lock, onFailure }: How = backup): Promise<void> {
+  const env = { ...process.env, DIE_AT: at, DIE_COUNTS: 'appendFile' }
+  const child = spawn(process.execPath, ['--import', preload, program, String(port), lock, onFailure], { env })
+  expect(await once(child, 'exit')).toEqual([null, 'SIGKILL'])
+}
+
+const isLocked = async () => (await readLockState(session)).claim !== undefined
+
+async function nextRun(): Promise<string> {
+  const world = worldAt(port)
+  return (await startRun(world, planFor(world, backup), { quiet: true })).outcome.run
+}
+
+const started = { before: '1:before', after: '1:after' }
+const finished = { before: '2:before', after: '2:after' }
+
+test.each([
+  ['it took the lock, before its first record', started.before],
+  ['its last step, before that was recorded', finished.before],
+  ['it finished, before it released the lock', finished.after],
+])(
+  'a backup is killed right after %s: the next one gets the lock at once',
+  unless(ensembleUnavailable),
+  async (_, at) => {
+    await killed(at)
+    expect(await isLocked()).toBe(true)
+
+    expect(await nextRun()).toBe('finished')
+    expect(await isLocked()).toBe(false)
+  },
+)
+
+test(
+  'a changing run does not take a killed backup for one that is still reading',
+  unless(ensembleUnavailable),
+  async () => {
+    await killed(started.after, { lock: 'reading', onFailure: 'end' })
+
+    expect(await nextRun()).toBe('finished')
+  },
+)
+
+test.each(['resume', 'abandon'])(
+  '`run %s` without a name releases the lock of a run that had finished',
+  unless(ensembleUnavailable),
+  async verb => {
+    await killed(finished.after, upgrade)
+    const world = worldAt(port)
+
+    const run = await runToEnd(world, undefined)
+    const left =
+      verb === 'resume'
+        ? await resumeRun(world, await knownRun('orchard', run), [], { quiet: true })
+        : await abandonRun(world, run, 'it is over', { quiet: true })
+
+    expect(reportRun(left)).toMatchObject({ ending: undefined, json: { run, status: 'finished' } })
+    expect(reportRun(left).text).toContain('The lock is released now.')
+    expect(await isLocked()).toBe(false)
+  },
+)
+
+test(
+  'an upgrade that was killed keeps the lock: a person decides what becomes of it',
+  unless(ensembleUnavailable),
+  async () => {
+    await killed(started.after, upgrade)
+
+    await expect(nextRun()).rejects.toMatchObject({ code: 'LOCKED' })
+    expect(await isLocked()).toBe(true)
+  },
+)
+
+test(
+  'a run that was killed is listed as interrupted, and one that holds the lock from another host is named',
+  unless(ensembleUnavailable),
+  async () => {
+    await killed(started.after, upgrade)
+    const world = worldAt(port)
+    const listed = await listRuns(runsFolder(process.env, 'orchard'))
+    const own = await lockNotListed(world, listed)
+    const held = await lockHeld(world)
+    await unlock()
+    const who = { user: 'ben', host: 'laptop-b', pid: 7 }
+    const now = () => new Date('2026-11-20T03:00:00Z')
+    const claim = await takeClaim({ session, clock: bootClock, run: 'r1', runbook: 'upgrade', cluster: 'c', who, now })
+
+    const elsewhere = await lockNotListed(world, listed)
+    await claim.release()
+
+    expect(runRows(listed)).toMatchObject([{ status: 'interrupted' }])
+    expect(held?.driver).toBeUndefined() // although its session lives on for a while
+    expect(own.text).toEqual([]) // The list shows it.
+    expect(elsewhere.text.join(' ')).toContain(
+      'Lock on orchard: upgrade r1 is running, active on laptop-b (ben); started 2026-11-20T03:00:00.000Z by ben@laptop-b.',
+    )
+  },
+)
+
+test(
+  'a run whose lock was released elsewhere can still be abandoned on its own host',
+  unless(ensembleUnavailable),
+  async () => {
+    await killed(started.after, upgrade)
+    await unlock()
+    const world = worldAt(port)
+
+    const { run, outcome } = await abandonRun(world, undefined, 'it was released as lost', { quiet: true })
+
+    expect(outcome).toEqual({ run: 'abandoned' })
+    expect((await knownRun(world.file.cluster.name, run)).state.status).toMatchObject({ is: 'abandoned' })
+  },
+)

@@ -1,0 +1,226 @@
+// How a run's end is told: the exit code of each reason, the state of the nodes, and what to type next.
+import { describe, expect, test } from 'vitest'
+import { backup } from '../../../runbooks/backup.ts'
+import { backupStopped } from '../../../runbooks/backup-stopped.ts'
+import { upgrade } from '../../../runbooks/upgrade.ts'
+import type { DcosctlError } from '../../../src/base/errors.ts'
+import type { RunEvent, RunOutcome, Stop } from '../../../src/engine/events.ts'
+import { fold, initialState } from '../../../src/engine/state.ts'
+import { runError } from '../../../src/runs/outcome.ts'
+import { reportRun } from '../../../src/runs/report.ts'
+import { factsOf, optionsFor } from '../runbooks/facts.ts'
+
+const facts = factsOf({ masters: 3, agents: 12 })
+const run = '2026-11-20T020000Z-7f3a'
+const by = { user: 'ann', host: 'control-1', pid: 7, token: 1 }
+const started = { event: 'run-started', run, plan: upgrade(facts, optionsFor(facts)), by } as const
+const gate = 'masters/m2/all-serving'
+const step = 'masters/m2/upgrade'
+
+const lane = (node: string, rolling: string, finished: boolean): readonly RunEvent[] => [
+  { event: 'lane-started', rolling, node, because: 'it leads nothing' },
+  ...(finished ? [{ event: 'lane-finished', rolling, node } as const] : []),
+]
+
+function endingWith(outcome: RunOutcome, events: readonly RunEvent[] = []): DcosctlError | undefined {
+  const state = fold([started, ...events])
+  if (!state) throw new Error('a run that was started has a state')
+  return runError({ run, outcome, state })
+}
+
+function pausedFor(why: Stop['why'], more: Partial<Stop> = {}, events: readonly RunEvent[] = []): DcosctlError {
+  const part = why === 'gate' ? gate : step
+  const ending = endingWith({ run: 'paused', stop: { part, why, reason: 'this came between', ...more } }, events)
+  if (!ending) throw new Error('a paused run has an ending')
+  return ending
+}
+
+const abandon = "or give up:  dcosctl run abandon --reason '…'"
+
+describe('a run that is paused', () => {
+  test.each<[Stop['why'], number, readonly string[]]>([
+    [
+      'gate',
+      20,
+      [
+        'find out more:  dcosctl check',
+        'then continue:  dcosctl run resume',
+        `or continue although the check fails:  dcosctl run resume --override ${gate} --reason '…'`,
+      ],
+    ],
+    ['step', 21, ['find out more:  dcosctl check', 'then continue:  dcosctl run resume']],
+    [
+      'in-doubt',
+      22,
+      [
+        `if you see on the node that the step was completed:  dcosctl run resolve ${step} --as done --reason '…'`,
+        `or if it was not:  dcosctl run resolve ${step} --as not-done --reason '…'`,
+        'then continue:  dcosctl run resume',
+      ],
+    ],
+    ['budget', 23, ['see which nodes failed:  dcosctl run show', 'then continue:  dcosctl run resume']],
+    ['claim-lost', 24, ['see who holds the lock:  dcosctl status', 'then continue:  dcosctl run resume']],
+    ['interrupted', 130, ['continue:  dcosctl run resume']],
+  ])('for %s ends with exit %d and says what to type', (why, exit, next) => {
+    const { exitCode, message, next: said } = pausedFor(why)
+
+    expect(exitCode).toBe(exit)
+    expect(message).toBe(`Run ${run} is paused: this came between.`)
+    expect(said).toEqual([...next, abandon])
+  })
+
+  test('says the remedy of the check first', () => {
+    const remedy = 'check the master:  journalctl -u dcos-exhibitor'
+
+    expect(pausedFor('gate', { remedy }).next[0]).toBe(remedy)
+  })
+
+  test('in doubt says each answer once', () => {
+    const { next } = pausedFor('in-doubt', { remedy: `dcosctl run resolve ${step} --as done|not-done --reason …` })
+
+    expect(next.filter(line => line.includes('run resolve'))).toHaveLength(2)
+  })
+
+  test('because no node may go next offers no override: there is no gate to let pass', () => {
+    const { next } = pausedFor('gate', { part: 'masters' })
+
+    expect(next.join()).not.toContain('--override')
+    expect(next).toContain('then continue:  dcosctl run resume')
+  })
+
+  test('does not end its sentence twice', () => {
+    expect(pausedFor('step', { reason: 'it failed.' }).message).toBe(`Run ${run} is paused: it failed.`)
+  })
+
+  test('before any node was begun says so', () => {
+    expect(pausedFor('gate').state).toBe('No node was changed.')
+  })
+
+  test('says of each stage that was begun which nodes are done, begun and not begun', () => {
+    const { state } = pausedFor('gate', {}, [...lane('m3', 'masters', true), ...lane('m2', 'masters', false)])
+
+    expect(state).toBe('Masters done: m3; started: m2; not started: m1.')
+  })
+
+  test('names few of many nodes', () => {
+    const { state } = pausedFor('gate', {}, lane('a1', 'agents', true))
+
+    expect(state).toBe('Agents done: a1; not started: a2 to a12.')
+  })
+})
+
+describe('a run that has nobody to wait for', () => {
+  test.each<[Stop['why'], number]>([
+    ['gate', 4],
+    ['step', 4],
+    ['in-doubt', 4],
+    ['claim-lost', 4],
+    ['interrupted', 130],
+  ])('ends without its result for %s with exit %d', (why, exit) => {
+    const ending = endingWith({ run: 'failed', stop: { part: 'backup/take', why, reason: 'the store is full' } })
+
+    expect(ending).toMatchObject({
+      exitCode: exit,
+      message: 'The backup failed: the store is full.',
+      state: expect.stringContaining('Earlier backups are unchanged'),
+      next: ['then try again:  dcosctl backup'],
+    })
+  })
+})
+
+describe('a backup that stops after its manifest was written', () => {
+  const plan = backup(
+    facts,
+    { store: '/backups', encryption: 'none', way: 'files' },
+    optionsFor(facts).patience.cluster,
+  )
+  const written: readonly RunEvent[] = [
+    { event: 'run-started', run, plan, by },
+    { event: 'step-started', part: 'backup/take' },
+    { event: 'step-finished', part: 'backup/take', found: 'absent', evidence: 'taken' },
+  ]
+
+  test.each<[Stop['why'], number, string]>([
+    ['interrupted', 130, `Backup ${run} is complete, but then: dcosctl received SIGTERM.`],
+    ['gate', 4, `Backup ${run} is complete, but then: the clock is wrong.`],
+  ])('because of %s says that it is there', (why, exit, message) => {
+    const state = fold(written)
+    if (!state) throw new Error('a run that was started has a state')
+    const stop = {
+      part: 'backup/fresh',
+      why,
+      reason: why === 'gate' ? 'the clock is wrong' : 'dcosctl received SIGTERM',
+    }
+
+    expect(runError({ run, outcome: { run: 'failed', stop }, state })).toMatchObject({
+      exitCode: exit,
+      message,
+      state: expect.stringContaining('The new backup is in the store'),
+    })
+  })
+})
+
+test.each<RunOutcome>([{ run: 'finished' }, { run: 'abandoned' }])('a run that is $run is no error', outcome => {
+  expect(endingWith(outcome)).toBeUndefined()
+})
+
+test.each([
+  [['m1', 'm2'], false],
+  [['m1', 'm2', 'm3'], true],
+])('a prepared upgrade that is abandoned after %j names `upgrade finish`: %s', (done, isNamed) => {
+  const plan = upgrade(facts, { ...optionsFor(facts), bundle: { genconf: '/srv/genconf', name: run } })
+  const state = fold([{ ...started, plan }, ...done.flatMap(node => lane(node, 'masters', true))])
+  if (!state) throw new Error('a run that was started has a state')
+
+  const { text } = reportRun({ run, outcome: { run: 'abandoned' }, state })
+
+  expect(text.includes('dcosctl upgrade finish')).toBe(isNamed)
+})
+
+test('an upgrade that is finished asks for a new backup, since older ones no longer fit', () => {
+  const state = fold([started, { event: 'run-finished' }])
+  if (!state) throw new Error('a run that was started has a state')
+
+  const { text } = reportRun({ run, outcome: { run: 'finished' }, state })
+
+  expect(text.split('\n').slice(-3)).toEqual([
+    'Try this:',
+    "  * take a new backup; older ones can't restore everything:  dcosctl backup",
+    '  * see which packages to upgrade:  dcosctl frameworks upgrade',
+  ])
+})
+
+test.each([
+  [{ deleted: ['/shop/web'] }, '  * restore /shop/web:  dcosctl restore latest --only marathon'],
+  [{}, 'Try this:'],
+])('after an upgrade that went on despite %j, restoring what was deleted comes first', (more, first) => {
+  const verdict = { well: false, saw: 'agent a1 has a new id', wanted: 'everything as before', ...more }
+  const state = fold([started, { event: 'gate-passed', part: 'after/as-before', verdict }])
+  if (!state) throw new Error('a run that was started has a state')
+
+  const { text } = reportRun({ run, outcome: { run: 'finished' }, state })
+
+  expect(text.split('\n').slice(-3, -1)).toEqual([first, expect.stringContaining('take a new backup')])
+})
+
+describe('a backup that has failed is tried again in the same way', () => {
+  const { patience } = optionsFor(facts)
+  const options = { store: '/backups', encryption: 'none' } as const
+  const accepted = [{ what: 'single-master-outage', by: 'ann', reason: 'Sunday' }]
+
+  test.each([
+    ['', backup(facts, { ...options, way: 'files' }, patience.cluster)],
+    [' --way api', backup(facts, { ...options, way: 'api' }, patience.cluster)],
+    [' --way stopped', backupStopped(facts, { ...options, patience, accepted: [] })],
+    [
+      " --way stopped --accept single-master-outage --reason '…'",
+      backupStopped(factsOf({ masters: 1, agents: 0 }), { ...options, patience, accepted }),
+    ],
+  ])('dcosctl backup%s', (flags, plan) => {
+    const stop = { part: 'backup/take', why: 'step', reason: 'the store is full' } as const
+
+    const ending = runError({ run, outcome: { run: 'failed', stop }, state: initialState({ ...started, plan }) })
+
+    expect(ending?.next).toEqual([`then try again:  dcosctl backup${flags}`])
+  })
+})

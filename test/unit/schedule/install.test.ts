@@ -1,0 +1,62 @@
+// A schedule is installed only after its command has worked and you agreed, and never over somebody else's file.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { userInfo } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { parseCron } from '../../../src/formats/cron-expression.ts'
+import type { Schedule } from '../../../src/schedule/files.ts'
+import { installSchedule } from '../../../src/schedule/install.ts'
+import * as installed from '../../../src/schedule/installed.ts'
+import * as systemd from '../../../src/schedule/systemctl.ts'
+import { scratch } from '../../utils/scratch.ts'
+
+// Nothing here may reach this machine's own systemd or schedules.
+beforeEach(() => {
+  vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValue(0)
+  vi.spyOn(systemd, 'runsSystemd').mockReturnValue(true)
+  vi.spyOn(systemd, 'systemctl').mockResolvedValue()
+  vi.spyOn(installed, 'installedFor').mockResolvedValue([])
+})
+afterEach(() => void vi.restoreAllMocks())
+
+/** @param launcher stands in for dcosctl */
+function setUp(launcher: 'true' | 'false') {
+  const home = scratch()
+  const { username: user, uid, gid } = userInfo()
+  const [path, config, cron] = [join(home, 'lab.timer'), join(home, 'lab.yaml'), '0 2 * * *']
+  const schedule: Schedule = {
+    facts: { cluster: 'lab', id: 'c-1', system: 'systemd', cron, jitter: 0, user, home, launcher, config },
+    expression: parseCron(cron),
+    line: { launcher, config, startWithin: undefined, waitIfBusy: undefined },
+    environment: { HOME: home, PATH: '/usr/bin:/bin' },
+    mail: undefined,
+  }
+  const made = { schedule, files: [{ path, text: 'our timer' }] }
+  const install = (confirm: string) => installSchedule(made, { name: user, uid, gid, home }, { confirm, show() {} })
+  return { path, install }
+}
+
+test('a schedule whose command works is installed', async () => {
+  const { path, install } = setUp('true')
+
+  expect(await install('lab')).toBe('installed')
+  expect(readFileSync(path, 'utf8')).toBe('our timer')
+})
+
+test.each([
+  ['its command fails', 'false', 'lab', 'The backup command fails'],
+  ['you confirm another cluster', 'true', 'staging', '--confirm names staging'],
+] as const)('nothing is installed if %s', async (_, launcher, confirm, message) => {
+  const { path, install } = setUp(launcher)
+
+  await expect(install(confirm)).rejects.toThrow(message)
+  expect(existsSync(path)).toBe(false)
+})
+
+test("somebody else's file is left alone", async () => {
+  const { path, install } = setUp('true')
+  writeFileSync(path, 'their timer')
+
+  await expect(install('lab')).rejects.toThrow('dcosctl did not write it')
+  expect(readFileSync(path, 'utf8')).toBe('their timer')
+})

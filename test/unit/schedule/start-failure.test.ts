@@ -1,0 +1,77 @@
+// A scheduled backup that does not start is found at once, with its cause. systemctl and journalctl are mocks.
+// @module-tag slow
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
+import { userInfo } from 'node:os'
+import { join, resolve } from 'node:path'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { parseCron } from '../../../src/formats/cron-expression.ts'
+import { environmentIn, scheduleFiles } from '../../../src/schedule/files.ts'
+import { classify } from '../../../src/schedule/managed-file.ts'
+import { findStartFailure } from '../../../src/schedule/start-failure.ts'
+import { scratch } from '../../utils/scratch.ts'
+
+const systems = ['cron', 'systemd'] as const
+const launcherOfRepository = resolve(import.meta.dirname, '../../../bin/dcosctl')
+const program = (path: string, script: string) => writeFileSync(path, `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+
+function host(system: 'cron' | 'systemd', unit = 'Result=success', journal = '') {
+  const home = scratch()
+  const [bin, launcher, config] = [join(home, 'bin'), join(home, 'bin/dcosctl'), join(home, 'lab.yaml')]
+  mkdirSync(bin)
+  program(launcher, 'exit 0')
+  program(join(bin, 'systemctl'), `printf '%s\\n' ${unit} ExecMainPID=77`)
+  program(join(bin, 'journalctl'), `case "$*" in *_PID=77) echo '${journal}';; esac`)
+  vi.stubEnv('PATH', `${bin}:${process.env.PATH}`)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const user = userInfo().username
+  const facts = { cluster: 'lab', id: '1', system, cron: '0 2 * * *', jitter: 0, user, home, launcher, config }
+  const environment = { HOME: home, PATH: `${bin}:/usr/bin:/bin`, NO_PROXY: 'a=b, 100% $c' }
+  const line = { launcher, config, startWithin: undefined, waitIfBusy: undefined }
+  const files = scheduleFiles({ facts, expression: parseCron(facts.cron), line, environment, mail: undefined })
+  const installed = { system, files: files.map(({ path, text }) => ({ path, seen: classify(text) })) }
+  return { bin, launcher, config, files, environment, failure: () => findStartFailure(installed, facts) }
+}
+
+test.for(systems)('%s: the trial has the variables of the installed file', async system => {
+  const { files, environment, failure } = host(system)
+
+  expect(environmentIn(files[0]?.text ?? '')).toMatchObject(environment)
+  expect(await failure()).toBeUndefined()
+})
+
+test.for(systems)('%s: Node.js is gone, and no start has failed yet', async system => {
+  const { bin, launcher, failure } = host(system)
+  copyFileSync(launcherOfRepository, launcher)
+  program(join(bin, 'node'), 'exit 127')
+
+  expect((await failure())?.what).toBe(
+    "the scheduled backup can't start: dcosctl needs Node.js 22.18 or newer; none was found",
+  )
+})
+
+test('a mistake in the cluster file of the schedule', async () => {
+  const { launcher, config, failure } = host('cron')
+  program(launcher, `exec ${launcherOfRepository} "$@"`)
+  const good =
+    'cluster: { name: lab, id: 0b767f2a-77c7-4076-9e05-c6ad8e28c8a0 }\nmasters: [{ name: m1, address: 127.0.0.1 }]\nssh: {}\n'
+  writeFileSync(config, good)
+  expect(await failure()).toBeUndefined()
+
+  writeFileSync(config, `${good}stor: {}\n`)
+
+  expect((await failure())?.what).toMatch(/can't start: .* line 4: stor is not a key that dcosctl knows$/)
+})
+
+test.for([
+  ['Result=exit-code ExecMainStatus=2', 'Error: no Node.js.\nTry this:\n  * x', '(exit 2): no Node.js'],
+  ['Result=exit-code ExecMainStatus=200', 'Failed at step CHDIR', '(exit 200): Failed at step CHDIR'],
+  ['Result=timeout ExecMainStatus=15', '', '(timeout)'],
+] as const)('a unit that failed with %s, although the trial works', async ([unit, journal, says]) => {
+  expect((await host('systemd', unit, journal).failure())?.what).toBe(
+    `the last start of dcosctl-backup-lab.service failed ${says}`,
+  )
+})
+
+test('a backup that started and failed has reported that itself', async () => {
+  expect(await host('systemd', 'Result=exit-code ExecMainStatus=4').failure()).toBeUndefined()
+})

@@ -1,0 +1,35 @@
+// Backups of many days in one store, small and whole, for tests of what is kept of them.
+
+import type { PrivateSshKey } from '../../../src/formats/ssh-key.ts'
+import { backupWriter } from '../../../src/store/backup-writer.ts'
+import type { Cluster } from '../../../src/store/backups.ts'
+import { once } from '../../../src/store/bytes.ts'
+import type { Store } from '../../../src/store/store.ts'
+import { ownKey } from '../../utils/signing.ts'
+import { contentOf } from './content-of.ts'
+import { circumstances } from './sample-backup.ts'
+
+interface Taken {
+  readonly readBack?: boolean
+  readonly apps?: readonly { readonly id: string; readonly cmd: string }[]
+  readonly finished?: Date
+  readonly signedBy?: PrivateSshKey | 'nobody'
+}
+
+/** @param at as in its name: `2026-11-20T02`; the whole name is `backupAt` of it */
+export async function takeBackupAt(
+  store: Store,
+  cluster: Cluster,
+  at: string,
+  { apps, readBack = true, finished = new Date(circumstances.finished), signedBy = ownKey }: Taken = {},
+): Promise<string> {
+  const backup = backupAt(at)
+  const writer = backupWriter({ store, cluster, backup, encryption: 'none', readBack, signedBy })
+  await writer.object('mesos/state.json', once(Buffer.from('{}')), () => contentOf('known-hosts'))
+  const root = once(Buffer.from(JSON.stringify({ id: '/', apps, groups: [], pods: [] })))
+  if (apps) await writer.object('marathon/groups.json', root, () => contentOf('marathon-groups', { apps: apps.length }))
+  await writer.commit({ ...circumstances, finished: finished.toISOString() })
+  return backup
+}
+
+export const backupAt = (at: string): string => `${at}0000Z-7f3a`

@@ -1,0 +1,135 @@
+// The S3 store on servers and buckets that differ from a plain one at Amazon.
+// @module-tag slow
+import { afterAll, expect, test } from 'vitest'
+import { planPrune } from '../../../src/backup/prune/plan.ts'
+import { backupTable } from '../../../src/backup/read/report.ts'
+import { catalogOf } from '../../../src/cluster/discovery/newest-backup.ts'
+import { gathered, once } from '../../../src/store/bytes.ts'
+import type { S3Options } from '../../../src/store/s3-options.ts'
+import { verifyBackup } from '../../../src/store/verify-backup.ts'
+import { fakeWorld } from '../../utils/fake-world.ts'
+import type { Habit } from '../../utils/s3-double/habits.ts'
+import { type S3Double, type S3DoubleOptions, startS3Double } from '../../utils/s3-double/s3-double.ts'
+import { keepsThePromisesOfAStore } from './conformance.ts'
+import { addressOf, doubleStore } from './double-store.ts'
+import { backupAt, takeBackupAt } from './history.ts'
+import { openStore, type StoreAddress } from './open-store.ts'
+
+function addressWith(double: S3Double, more: Partial<S3Options>): StoreAddress {
+  const address = addressOf(double)
+  return { ...address, options: { ...address.options, ...more } }
+}
+
+const locking = { backups: { lock: true } }
+
+/** Habits that would hide each other are in different rows. */
+const servers: readonly (readonly [readonly Habit[], Partial<S3Options>])[] = [
+  [['deleting needs MD5', 'no CRC32', 'no continuation tokens', 'default retention', 'locks are hidden'], {}],
+  [
+    ['deletes one by one', 'no ListObjectsV2', 'no conditional writes', 'demands encryption', 'own storage classes'],
+    { serverSide: { kind: 'AES256' }, storageClass: 'NEARLINE' },
+  ],
+]
+for (const [habits, options] of servers) {
+  const double = await startS3Double({
+    habits,
+    pageSize: 7,
+    ...(habits.includes('default retention') && { buckets: locking }),
+  })
+  afterAll(() => double.stop())
+  let count = 0
+  const fresh = async () => addressWith(double, { ...options, prefix: `test/${++count}` })
+  keepsThePromisesOfAStore(habits.join(', '), fresh, {
+    many: 30,
+    keepsWritersApart: !habits.includes('no conditional writes'),
+  })
+}
+
+const days = ['2026-11-20T02', '2026-11-21T02', '2026-11-22T02'] as const
+const oldest = backupAt(days[0])
+
+async function threeBackups(server: S3DoubleOptions = {}, options: Partial<S3Options> = {}) {
+  const { double } = await doubleStore(server)
+  const store = await openStore(addressWith(double, options))
+  const { world } = fakeWorld({ store, file: { retention: { keep: { last: 1 } } } })
+  for (const day of days) await takeBackupAt(store, world.file.cluster, day)
+  const examine = async () => (await catalogOf(world)).all()
+  return { double, store, world, examine, prune: () => planPrune(world, new Date()) }
+}
+
+test('a backup in Glacier is listed as archived and kept, and reading it says what to do', async () => {
+  const { double, store, examine, prune } = await threeBackups()
+  double.archive(oldest)
+
+  const { plan, decisions } = await prune()
+
+  expect(backupTable(await examine(), new Date())).toContain(`Archived: ${oldest}`)
+  expect(decisions.filter(({ isKept }) => !isKept)).toMatchObject([{ backup: backupAt(days[1]) }])
+  expect(plan.notes).toEqual([
+    expect.stringMatching(/^Before anything is deleted/),
+    `${oldest} is kept: it is archived`,
+  ])
+  await expect(verifyBackup(store, 'orchard', oldest, { level: 'stored' })).rejects.toMatchObject({
+    trouble: 'archived',
+    remedy: expect.stringContaining('restore-object'),
+  })
+})
+
+test('a backup whose manifest was too small for Glacier is marked in the list', async () => {
+  const { double, examine } = await threeBackups()
+  double.archive(`${oldest}/mesos/`)
+
+  expect((await examine()).assessed.map(one => one.hasArchivedObjects)).toEqual([true, false, false])
+})
+
+test.for([
+  ['GLACIER', 'GLACIER_IR'],
+  ['COLD', 'correct storageClass'],
+] as const)('storage class %s fails the check before a backup begins', async ([storageClass, advice]) => {
+  const store = await openStore(addressWith((await doubleStore()).double, { storageClass }))
+
+  await expect(store.check()).rejects.toMatchObject({ trouble: 'unsupported', remedy: expect.stringContaining(advice) })
+  expect(await gathered(store.list(''))).toEqual([])
+})
+
+test.for([
+  ['default retention', {}],
+  ['locks are hidden', { objectLock: { mode: 'GOVERNANCE', days: 30 } }],
+] as const)('prune keeps locked backups: %s', async ([habit, options]) => {
+  const { prune } = await threeBackups({ buckets: locking, habits: [habit] }, options)
+
+  const locked = { isKept: true, because: expect.stringContaining('by Object Lock') }
+  expect((await prune()).decisions).toMatchObject([locked, locked, { isKept: true }])
+})
+
+test('prune says so if neither the server nor the cluster file tells of locks', async () => {
+  const { prune } = await threeBackups({ buckets: locking, habits: ['default retention', 'locks are hidden'] })
+
+  expect((await prune()).plan.notes).toContainEqual(expect.stringContaining('allow s3:GetObjectRetention'))
+})
+
+test('GetObject and ListBucket are enough to list and verify', async () => {
+  const { double, store, examine } = await threeBackups()
+  double.habits.add('read only')
+
+  expect((await examine()).assessed).toHaveLength(3)
+  expect(await verifyBackup(store, 'orchard', oldest, { level: 'stored' })).toMatchObject({ findings: [] })
+})
+
+test('a list that the server does not continue is an error, not a short list', async () => {
+  const { store } = await doubleStore({ pageSize: 0 })
+  await store.put('key', once(Buffer.from('x')))
+
+  await expect(gathered(store.list(''))).rejects.toThrow('the list is incomplete')
+})
+
+test('examining backups lists once, and asks for nothing that is not there', async () => {
+  const { double, store, world, examine } = await threeBackups()
+  await takeBackupAt(store, world.file.cluster, '2026-11-23T02', { signedBy: 'nobody' })
+  const before = double.requests.length
+
+  await examine()
+
+  const requests = double.requests.slice(before).map(({ operation, status }) => `${operation} ${status}`)
+  expect(requests).toEqual(['ListObjectsV2 200', 'ListMultipartUploads 200', ...Array(4 + 3).fill('GetObject 200')])
+})

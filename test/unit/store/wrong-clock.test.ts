@@ -1,0 +1,221 @@
+// A wrong clock, on this host or in the store, changes neither the order of backups nor which one a run checks.
+import { afterEach, describe, expect, test, vi } from 'vitest'
+import { missingBackups } from '../../../src/backup/copy/missing.ts'
+import { planPrune, pruneTable } from '../../../src/backup/prune/plan.ts'
+import { chosenName } from '../../../src/backup/read/find-backup.ts'
+import { backupTable } from '../../../src/backup/read/report.ts'
+import { backupTime, chooseOffsetMs, sayWrongClock } from '../../../src/cluster/discovery/backup-time.ts'
+import { catalogOf } from '../../../src/cluster/discovery/newest-backup.ts'
+import { backupFresh } from '../../../src/cluster/gates/backup-fresh.ts'
+import { backupStatus, sayBackups } from '../../../src/health/backup-status.ts'
+import { dayMs, nightlyStore } from '../../simulation/backups/nightly-store.ts'
+
+afterEach(() => void vi.useRealTimers())
+
+const hourMs = 3_600_000
+const flat = (text: string) => text.replaceAll(/\s+/g, ' ')
+
+describe('a backup that a release has dated by a wrong clock', () => {
+  test('30 days early, is the newest, and prune keeps it', async () => {
+    const { take, world, prune } = nightlyStore({ last: 2 })
+    const [, second, behind] = [take(), take(), take({ hostOffMs: -30 * dayMs })]
+
+    expect(await chosenName(world, 'latest')).toBe(behind)
+    expect(await (await catalogOf(world)).get(behind)).toMatchObject({ misdated: 'too-early', problem: undefined })
+    expect((await prune()).toSorted()).toEqual([behind, second])
+  })
+
+  test('30 days late, is overtaken by the next one, and is never pruned', async () => {
+    const { take, world, prune } = nightlyStore({ last: 1 })
+    const [, ahead, next] = [take(), take({ hostOffMs: 30 * dayMs }), take()]
+
+    expect(await chosenName(world, 'latest')).toBe(next)
+    expect(await prune()).toEqual([next, ahead])
+  })
+
+  test.each([-30, 30])("is not lost, nor loses another, if the store's clock was %i days off as well", async days => {
+    const { take, prune } = nightlyStore({ last: 1 })
+    const wrong = { hostOffMs: days * dayMs, storeOffMs: days * dayMs }
+    const [, last] = days < 0 ? [take(), take(wrong)] : [take(wrong), take()]
+    vi.setSystemTime(Date.now() + 40 * dayMs)
+
+    expect(await prune()).toContain(last)
+  })
+})
+
+describe.each([hourMs, 30 * dayMs])('in a store whose clock is %i ms behind', behindMs => {
+  const late = { storeOffMs: -behindMs }
+
+  test('backups are good for status, check, list and prune', async () => {
+    const { take, world, prune } = nightlyStore({ last: 2 })
+    const [, second, third] = [take(late), take(late), take(late)]
+
+    const status = await backupStatus(world, Promise.resolve([]))
+    const fresh = await backupFresh({ ask: 'backup-fresh', atMost: 60 }, world, new AbortController().signal, false)
+    const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
+
+    expect(status).toMatchObject({ newest: { backup: third }, passedOver: [] })
+    expect(fresh).toMatchObject({ well: true })
+    expect(list).toContain("The store's clock was")
+    expect(list).not.toContain('Wrongly dated')
+    expect(await prune()).toEqual([second, third])
+  })
+
+  test('that holds also if it was right before', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    const [, , newest] = [take(), take(late), take(late)]
+
+    expect(await backupStatus(world, Promise.resolve([]))).toMatchObject({ newest: { backup: newest }, passedOver: [] })
+  })
+
+  test('one that a host has dated 30 days late does not become the newest when that day comes', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    const [, , next] = [take(late), take({ ...late, hostOffMs: 30 * dayMs }), take(late)]
+    expect(await chosenName(world, 'latest')).toBe(next)
+
+    vi.setSystemTime(Date.now() + 40 * dayMs)
+
+    expect(await chosenName(world, 'latest')).toBe(next)
+  })
+})
+
+describe('a backup that is dated in the future by the clocks of both the store and this host', () => {
+  test('is said to restore, by status as by list', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    take({ hostOffMs: 30 * dayMs })
+
+    const status = sayBackups(await backupStatus(world, Promise.resolve([])), new Date())
+    const list = flat(backupTable(await (await catalogOf(world)).all(), new Date()))
+
+    expect(status).toEqual(['no good one', 'Restorable, but not good: 1 dated in the future'])
+    expect(list).toContain('It can be restored, but does not count as a good backup')
+  })
+
+  test('is not offered for removal until a good one has followed it', async () => {
+    const { take, world } = nightlyStore({ last: 1 })
+    const plan = async () => pruneTable(await planPrune(world, new Date()), new Date())
+    take()
+    take({ hostOffMs: 30 * dayMs })
+    expect(await plan()).not.toContain('backup remove')
+
+    take()
+
+    expect(await plan()).toContain('backup remove')
+  })
+
+  test('is no gap that `copy` would advise to fill by removing it', async () => {
+    const { take, world, store } = nightlyStore({ last: 1 })
+    const backup = take({ hostOffMs: dayMs })
+    const target = await (await catalogOf(world)).all()
+    store.touch(`orchard/${backup}/manifest.json`, new Date(Date.now() + dayMs))
+    const source = await (await catalogOf(world)).all()
+
+    expect(missingBackups(source, target, undefined, new Date())).toEqual([])
+  })
+})
+
+test("the plan of a prune says which deletions rest on this host's clock alone", async () => {
+  const { take, world, store, prune } = nightlyStore({ last: 1 })
+  const plan = async () => flat(pruneTable(await planPrune(world, new Date()), new Date()))
+  const [, before] = [take(), take({ isOfUpgrade: true })]
+  take({ versions: ['2.2.0'] })
+  take({ versions: ['2.2.0'] })
+  vi.setSystemTime(Date.now() + 60 * dayMs)
+  store.offMs = -60 * dayMs
+
+  expect(await plan()).toContain('up to 3 of 4 will be deleted')
+  expect(await plan()).toMatch(new RegExp(`delete ${before} .*? only if the store's clock agrees`))
+  expect(await prune()).toContain(before)
+
+  store.offMs = 0
+  take({ versions: ['2.2.0'] })
+  expect(await plan()).not.toMatch(/up to|store's clock/)
+})
+
+test('an old backup that is copied into the store later stays old', async () => {
+  const { take, world, store } = nightlyStore({ last: 2 })
+  const [old, newest] = [take(), take()]
+  store.touch(`orchard/${old}/manifest.json`, new Date(Date.now() + hourMs))
+
+  expect(await chosenName(world, 'latest')).toBe(newest)
+})
+
+test('a forged backup with a low zxid does not make an old one the newest', async () => {
+  const { take, world, store } = nightlyStore({ last: 2 })
+  const [old, newest] = [take(), take()]
+  const forged = take({ zxid: 0, isSigned: false })
+  store.touch(`orchard/${old}/manifest.json`, new Date(Date.now() + hourMs))
+
+  const { assessed } = await (await catalogOf(world)).all()
+
+  expect(assessed.map(({ backup }) => backup)).toEqual([old, newest, forged])
+})
+
+test("while this host's clock is behind, good backups are not blamed", async () => {
+  const { take, world } = nightlyStore({ last: 2 })
+  take()
+  take()
+  vi.setSystemTime(Date.now() - 30 * dayMs)
+
+  expect((await (await catalogOf(world)).all()).assessed.map(({ problem }) => problem)).toEqual([undefined, undefined])
+})
+
+describe("a run's last check", () => {
+  const ask = (world: Parameters<typeof backupFresh>[1], run: string) =>
+    backupFresh({ ask: 'backup-fresh', atMost: 3 * 86_400 }, world, new AbortController().signal, false, {
+      run,
+      dropped: new Set(),
+      held: new Set(),
+    })
+
+  test("names the run's backup, also if that is dated in the future", async () => {
+    const { take, world } = nightlyStore({ last: 2 })
+    take()
+    const own = take({ storeOffMs: -hourMs })
+
+    expect(await ask(world, own)).toMatchObject({ well: true, saw: expect.stringContaining(own) })
+  })
+
+  test('does not pass with the previous backup, but with a later one', async () => {
+    const { take, world, store } = nightlyStore({ last: 2 })
+    take()
+    const own = take()
+    await store.delete([`orchard/${own}/zookeeper/files.tar.zst`])
+
+    expect(await ask(world, own)).toMatchObject({ well: false, saw: `${own}: zookeeper/files.tar.zst is missing` })
+    const later = take()
+    expect(await ask(world, own)).toMatchObject({ well: true, saw: expect.stringContaining(later) })
+  })
+})
+
+describe('a new backup is dated by', () => {
+  const usual = { storeMs: undefined, isBucket: false, newestBackupMs: -dayMs }
+
+  test.each([
+    ['the masters, if the store agrees with them', { mastersMs: hourMs, storeMs: hourMs }, hourMs],
+    ['this host, if a bucket agrees with it', { mastersMs: -hourMs, storeMs: 0, isBucket: true }, 0],
+    ['the earlier time, if only a directory agrees with this host', { mastersMs: -hourMs, storeMs: 0 }, -hourMs],
+    ['this host, if the masters are ahead', { mastersMs: 300 * dayMs, storeMs: 0 }, 0],
+    [
+      'the later time, if this host is before the last backup',
+      { mastersMs: 30 * dayMs, newestBackupMs: 29 * dayMs },
+      30 * dayMs,
+    ],
+    ['this host, if the masters are before the last backup', { mastersMs: -30 * dayMs }, 0],
+  ])('%s', (_, offsets, wantedMs) => {
+    expect(chooseOffsetMs({ ...usual, ...offsets })).toBe(wantedMs)
+  })
+
+  test('the clock of most masters, and a warning says so', async () => {
+    const { world: plain, store } = nightlyStore({ last: 2 })
+    const trueMs = Date.now()
+    vi.setSystemTime(trueMs - 30 * dayMs)
+    store.offMs = 30 * dayMs
+    const clocks: Record<string, number> = { m1: 0, m2: trueMs, m3: trueMs }
+    const host = async (name: string) => ({ run: async () => ({ stdout: `${(clocks[name] ?? 0) / 1000}\n` }) })
+    const world = { ...plain, hosts: { host }, atLogin: new Map(Object.keys(clocks).map(name => [name, {}])) } as never
+
+    expect(await backupTime(world)).toEqual(new Date(trueMs))
+    expect(await sayWrongClock(world)).toContain("This host's clock is 30 d behind")
+  })
+})

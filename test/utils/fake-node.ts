@@ -1,0 +1,618 @@
+// A fake node: no machine, no SSH. It answers HTTP, scripts and ZooKeeper's `srvr` from a small description that a test may change at any time.
+// Mesos' answers are those of test/fixtures/mesos/recorded, with the names of agents and leaders put in.
+import { readFileSync } from 'node:fs'
+import { Duplex, type Readable } from 'node:stream'
+import { z } from 'zod'
+import type { ServiceAnswer } from '../../src/clients/http/service.ts'
+import { PortClosed, TimeLimitPassed, Unreachable } from '../../src/clients/ssh/errors.ts'
+import type { Host, HttpRequest, RunOptions, ScriptResult, StreamOptions } from '../../src/clients/ssh/host.ts'
+import { agentIdScript } from '../../src/cluster/dcos/agent-id.ts'
+import { agentRefusalScript } from '../../src/cluster/dcos/agent-refusal.ts'
+import { agentSettingsScript } from '../../src/cluster/dcos/agent-settings.ts'
+import { checkRunnerScript } from '../../src/cluster/dcos/check-runner.ts'
+import { masterHoldsScript } from '../../src/cluster/dcos/holdings.ts'
+import { startServices } from '../../src/cluster/dcos/interrupted-swap.ts'
+import { inventoryScript } from '../../src/cluster/dcos/inventory.ts'
+import { nodeScript } from '../../src/cluster/dcos/node.ts'
+import { hostBasicsScript, nodeHostScript } from '../../src/cluster/dcos/node-host.ts'
+import { diagnoseEtcdScript } from '../../src/cluster/dcos/programs.ts'
+import { zookeeperTransactions } from '../../src/cluster/dcos/service-data.ts'
+import { masterFolderScript } from '../../src/cluster/discovery/mesos-data.ts'
+import { hostCausesScript } from '../../src/cluster/discovery/why-down.ts'
+import type { Role } from '../../src/plan/actions.ts'
+import { type Json, objectAt, parseJson, textAt } from '../lab/services/json.ts'
+import { type DrainingCall, isDraining } from '../lab/services/mesos-draining.ts'
+import {
+  fullByRole,
+  isReserving,
+  NotPossible,
+  type ReservingCall,
+  reservedAfter,
+  reservingRequest,
+} from '../lab/services/mesos-reservations.ts'
+import { FakeSteps } from './fake-steps.ts'
+import type { FakeCluster } from './fake-world.ts'
+
+/** What a service may do instead of answering well. `slow`: nothing comes before the asker's own deadline. */
+export type HttpFault = '401' | 'html' | '307' | '503' | 'garbage' | 'slow' | 'closed'
+
+type FakeZooKeeper =
+  | 'refuses-word'
+  | 'leader'
+  | 'follower'
+  | 'standalone'
+  | 'observer'
+  | 'not-serving'
+  | 'closed'
+  | 'frozen'
+  | 'silent'
+
+export interface FakeNode {
+  readonly name: string
+  readonly address: string
+  readonly role: Role
+  readonly host: Host
+  /** The node's part in what is run there and outlives a connection. */
+  readonly steps: FakeSteps
+  reachable: boolean
+  readonly faults: { mesos?: HttpFault; marathon?: HttpFault; exhibitor?: HttpFault }
+  /** As in the recordings: `elected-not-recovered` answers 200 with an empty cluster. */
+  mesos: 'leading' | 'standby' | 'elected-not-recovered'
+  /** `registrar/log/recovered`. */
+  recovered: boolean
+  /** Leaves out the hundreds of metrics that no gate reads, for tests that ask very often. */
+  hasFewMetrics?: boolean
+  /** `registrar/log/ensemble_size`. */
+  logMembers: number
+  /** Of Mesos, where it is not the recorded one. */
+  mesosVersion: string | undefined
+  /** Seconds since its Mesos master started. */
+  uptime: number
+  /** Whom its Mesos takes for the leader, by address; undefined: 503. */
+  namesLeader: string | undefined
+  zookeeper: FakeZooKeeper
+  zxid: bigint
+  znodes: number
+  zookeeperVersion: string
+  /** Where its ZooKeeper leads. */
+  syncedFollowers: number
+  /** What its ZooKeeper's file of that name holds. */
+  myid: string
+  /** `overlay/master/log/recovered`; undefined: there is no overlay network. */
+  overlayRecovered: number | undefined
+  /** What its host says instead of a healthy one, as its script prints it. */
+  hostSays: readonly string[]
+  /** On the disk of its data. */
+  freeKib: number
+  /** dcos-version.json; undefined: the file is not there. */
+  version: string | undefined
+  /** SHA-256 of the ids of its active packages. */
+  packages: string
+  swap: 'install_progress' | 'active is missing' | undefined
+  units: readonly string[]
+  /** Of an agent: the flags that it was started with; undefined: it does not run. */
+  flags: Readonly<Record<string, string>> | undefined
+  /** What the files say that it is started with next, as its script prints them. */
+  settings: readonly string[]
+  /** Of an agent: the id it would register with; undefined: the one Mesos lists it by. */
+  idOnDisk: string | undefined
+  /** Of an agent: how often it ended because its attributes were changed. */
+  refusals: number
+  /** What the script that looks what a master has says yes to. */
+  holds: readonly ('metronome' | 'iam-program' | 'iam-data' | 'etcd-program' | 'etcd-data')[]
+  clusterId: string
+  roles: string
+  /** What it has of DC/OS, as the script of a reinstallation prints it. */
+  inventory: readonly string[]
+  etcd: Pick<ScriptResult, 'exit' | 'stdout'>
+  /** What the check runner prints, by kind. */
+  checks: { 'node-poststart': string; cluster: string }
+  /** The upgrade script as the bootstrap server gives it to this node; undefined: curl fails. */
+  script: string | undefined
+  /** What it gets from these URLs instead; undefined: curl fails. */
+  served: Readonly<Record<string, string | undefined>>
+  /** Hex digest of what it gets from the bootstrap server; undefined: curl fails. */
+  scriptDigest: string | undefined
+  /** What a stream gives, by a word of its script; the first that fits. */
+  readonly streams: { readonly word: string; next(): Readable }[]
+}
+
+export function fakeNode(
+  cluster: FakeCluster,
+  { name, address, role }: { readonly name: string; readonly address: string; readonly role: Role },
+): FakeNode {
+  const node: FakeNode = {
+    name,
+    address,
+    role,
+    steps: new FakeSteps(),
+    reachable: true,
+    faults: {},
+    mesos: 'standby',
+    recovered: true,
+    logMembers: 3,
+    mesosVersion: undefined,
+    uptime: 300,
+    namesLeader: undefined,
+    zookeeper: 'follower',
+    zxid: 0x200000010n,
+    znodes: 41,
+    zookeeperVersion: '3.4.14',
+    syncedFollowers: 2,
+    myid: name.replace(/\D/g, ''),
+    overlayRecovered: undefined,
+    hostSays: [],
+    freeKib: 1_000_000,
+    version: '2.1.1',
+    packages: '0a'.repeat(32),
+    swap: undefined,
+    units: [role === 'master' ? 'dcos-mesos-master' : 'dcos-mesos-slave'],
+    holds: [],
+    idOnDisk: undefined,
+    refusals: 0,
+    flags: role === 'agent' ? { attributes: 'rack:r1' } : undefined,
+    settings: ['file=/var/lib/dcos/mesos-slave-common', 'MESOS_ATTRIBUTES=rack:r1'],
+    clusterId: cluster.id,
+    roles: role === 'master' ? 'master' : 'slave',
+    inventory: [],
+    etcd: { exit: 0, stdout: 'none\n' },
+    checks: {
+      'node-poststart': '{"status":0,"checks":{"clock_sync":{"status":0,"output":"in sync"}}}',
+      cluster: '{"status":0,"checks":{}}',
+    },
+    script: undefined,
+    served: {},
+    scriptDigest: 'ab'.repeat(32),
+    streams: [],
+    host: {
+      name,
+      address,
+      run: async (script, options) => run(cluster, node, script, options),
+      stream: async (script, options) => streamOf(node, script, options),
+      connect: async (port, { timeoutMs }) => zookeeperLine(node, port, timeoutMs),
+      http: async request => http(cluster, node, request),
+      put: async path => {
+        if (path.endsWith('/reconnected')) return
+        throw new Error(`nothing is put on the fake ${name}, asked for ${path}`)
+      },
+    },
+  }
+  return node
+}
+
+const unreachable = (name: string) => new Unreachable(name, { what: `${name} can't be reached: no route to host` })
+
+function run(cluster: FakeCluster, node: FakeNode, script: string, options: RunOptions): ScriptResult {
+  if (!node.reachable) throw unreachable(node.name)
+  const said = (stdout: string): ScriptResult => ({ exit: 0, stdout, stderr: '' })
+  if (script === nodeScript) return said(saysOfItself(node))
+  if (script === startServices) {
+    node.units = [node.role === 'master' ? 'dcos-mesos-master' : 'dcos-mesos-slave']
+    return said('')
+  }
+  if (script === nodeHostScript || script === hostBasicsScript) return said(hostOf(node, options.args))
+  if (script.startsWith('head -c') && options.args?.[0]?.endsWith('/myid')) return said(`${node.myid}\n`)
+  if (script === hostCausesScript) return said(node.hostSays.join('\n'))
+  if (script.includes('df -Pk')) return said(`${node.freeKib}\n`)
+  if (script === inventoryScript) return said(node.inventory.join('\n'))
+  if (script === diagnoseEtcdScript) return { ...node.etcd, stderr: '' }
+  if (script === masterHoldsScript) return said(hasOf(node))
+  if (script === masterFolderScript) return said('/var/lib/dcos/mesos/master\n')
+  if (script === agentRefusalScript) {
+    const id = node.idOnDisk ?? cluster.agents.find(({ address }) => address === node.address)?.id ?? ''
+    return said(
+      `latest=/var/lib/mesos/slave/meta/slaves/latest\nid=${id}\nunit=dcos-mesos-slave\nchanged=${node.refusals}\n`,
+    )
+  }
+  if (script === agentIdScript)
+    return said(`${node.idOnDisk ?? cluster.agents.find(({ address }) => address === node.address)?.id ?? ''}\n`)
+  if (script === agentSettingsScript) return said([...node.settings, ''].join('\n'))
+  if (script === checkRunnerScript)
+    return said(`\nnode-poststart=${node.checks['node-poststart']} \ncluster=${node.checks.cluster} \n`)
+  const answer = node.steps.answer(node, script, options)
+  if (answer !== undefined) return said(answer)
+  if (script.includes('sha256sum') && script.includes('curl')) {
+    if (node.scriptDigest === undefined) return { exit: 22, stdout: '', stderr: 'curl: (22) error: 404\n' }
+    return said(`${node.scriptDigest}  -\n`)
+  }
+  if (script.startsWith('curl -fsSL ')) {
+    const url = options.args?.[0] ?? ''
+    const text = url in node.served ? node.served[url] : node.script
+    return text === undefined ? { exit: 22, stdout: '', stderr: 'curl: (22) error: 404\n' } : said(text)
+  }
+  throw new Error(`the fake ${node.name} does not know this script: ${script.slice(0, 60)}`)
+}
+
+const hasOf = ({ holds }: FakeNode): string =>
+  (['metronome', 'iam-program', 'iam-data', 'etcd-program', 'etcd-data'] as const)
+    .map(name => `${name}=${holds.includes(name) ? 'yes' : 'no'}\n`)
+    .join('')
+
+const saysOfItself = (node: FakeNode): string =>
+  [
+    `detect_ip=${node.swap === 'active is missing' ? '' : node.address}`,
+    `addresses=${node.address} 172.17.0.1`,
+    `roles=${node.roles}`,
+    `cluster_id=${node.clusterId}`,
+    `version=${node.version === undefined ? '' : JSON.stringify({ version: node.version, 'dcos-image-commit': 'c0ffee' })}`,
+    `packages=${node.packages}`,
+    ...(node.swap === undefined ? [] : [`swap=${node.swap}`]),
+    `units=${node.units.join(' ')}`,
+    ...([...node.steps.begun.values()].some(({ state }) => state !== 'ended') ? ['step=open'] : []),
+    '',
+  ].join('\n')
+
+/** As a well kept node answers. */
+const hostOf = ({ freeKib, swap, role, hostSays }: FakeNode, masters: readonly string[] = []): string =>
+  [
+    ...(swap === undefined ? [] : [`swap=${swap}`]),
+    ...[
+      'systemd=Version=219',
+      'clock=yes',
+      'os=centos',
+      'memory=16777216',
+      'swapped=0',
+      'noexec=',
+      'ipset=/sbin/ipset',
+      'ipv6=on',
+    ],
+    ...[`disk /=4000000 ${freeKib} /`, `disk /var/lib/dcos=16000000 ${freeKib * 4} /var/lib/dcos`],
+    ...(role === 'master' ? ['zookeeper-journal=0 0 ended 0', 'password=other'] : []),
+    ...(role === 'master' ? [`disk ${zookeeperTransactions}=16000000 ${freeKib * 4} /var/lib/dcos`] : []),
+    ...['kernel-journal=0 0 0 ended 0', 'ca=', 'updates=', 'unwanted=', 'docker=19.03.13', 'docker-answers=yes'],
+    'docker-held=yes',
+    ...['readable=', 'unit dcos-marathon=NRestarts=0 ExecMainStartTimestampMonotonic=8127361'],
+    ...masters.map(address => `trip ${address}=0.274`),
+    ...hostSays,
+    '',
+  ].join('\n')
+
+function streamOf(node: FakeNode, script: string, options: StreamOptions): Readable {
+  if (!node.reachable) throw unreachable(node.name)
+  const asked = [script, ...(options.args ?? [])].join('\n')
+  const found = node.streams.find(({ word }) => asked.includes(word))
+  if (!found) throw new Error(`the fake ${node.name} has no such stream: ${script.slice(0, 60)}`)
+  return found.next()
+}
+
+/** ZooKeeper's port: a line that answers one word. */
+function zookeeperLine(node: FakeNode, port: number, timeoutMs: number): Duplex {
+  if (!node.reachable) throw unreachable(node.name)
+  if (port !== 2181 || node.zookeeper === 'closed')
+    throw new PortClosed(node.name, {
+      what: `nobody listens at port ${port} of ${node.name} (asked for ${timeoutMs} ms)`,
+    })
+  const line = new Duplex({
+    read() {},
+    write(word: Buffer, _encoding, done) {
+      const { zookeeper } = node
+      done()
+      if (zookeeper === 'frozen') return
+      if (zookeeper !== 'silent') line.push(word.toString() === 'mntr' ? mntr(node) : srvr(node))
+      line.push(null)
+    },
+  })
+  return line
+}
+
+const srvr = (node: FakeNode): string =>
+  node.zookeeper === 'refuses-word' ? 'srvr is not executed because it is not in the whitelist.\n' : stateOf(node)
+
+const stateOf = ({ zookeeper, zxid, znodes, zookeeperVersion }: FakeNode): string =>
+  zookeeper === 'not-serving'
+    ? 'This ZooKeeper instance is not currently serving requests\n'
+    : `Zookeeper version: ${zookeeperVersion}-4c25d480e66aadd371de8bd2fd8da255ac140bcf, built on 03/06/2019 16:18 GMT
+Latency min/avg/max: 0/0/12
+Received: 117
+Sent: 116
+Connections: 3
+Outstanding: 0
+Zxid: 0x${zxid.toString(16)}
+Mode: ${zookeeper}
+Node count: ${znodes}
+`
+
+const mntr = ({ zookeeper, syncedFollowers }: FakeNode): string =>
+  [
+    'zk_version\t3.4.14',
+    `zk_server_state\t${zookeeper}`,
+    'zk_avg_latency\t0',
+    'zk_max_latency\t12',
+    'zk_min_latency\t0',
+    'zk_num_alive_connections\t3',
+    'zk_outstanding_requests\t0',
+    'zk_znode_count\t41',
+    'zk_watch_count\t17',
+    'zk_approximate_data_size\t2048',
+    'zk_open_file_descriptor_count\t60',
+    'zk_max_file_descriptor_count\t4096',
+    `zk_synced_followers\t${syncedFollowers}`,
+    'zk_pending_syncs\t0',
+    '',
+  ].join('\n')
+
+async function http(cluster: FakeCluster, node: FakeNode, request: HttpRequest): Promise<ServiceAnswer> {
+  if (!node.reachable) throw unreachable(node.name)
+  if (request.port === 5051 && node.flags) return json({ flags: node.flags })
+  const service = services.get(request.port)
+  if (!service) throw new PortClosed(node.name, { what: `nobody listens at port ${request.port} of ${node.name}` })
+  const fault = node.faults[service]
+  if (fault) return failing(node, fault, request)
+  if (service === 'mesos' && request.method === 'POST') return operatorCall(cluster, node, request.body ?? '')
+  if (service === 'mesos') return mesos(cluster, node, request.path)
+  if (service === 'exhibitor' && cluster.exhibitor.hasPassword && !request.path.endsWith('/cluster/status'))
+    return { status: 401, headers: { 'www-authenticate': 'basic realm="DCOS"' }, body: Buffer.from('<html>') }
+  if (service === 'marathon' && request.path === '/ping') return { status: 200, headers: {}, body: Buffer.from('pong') }
+  if (service === 'marathon' && cluster.marathon.leader === undefined)
+    return { ...json({ message: 'Could not determine the current leader' }), status: 502 }
+  const known = service === 'marathon' ? marathon(cluster) : exhibitor(cluster)
+  const body = known[request.path]
+  return body === undefined ? { status: 404, headers: {}, body: Buffer.from('not found') } : json(body)
+}
+
+const services: ReadonlyMap<number, 'mesos' | 'marathon' | 'exhibitor'> = new Map([
+  [5050, 'mesos'],
+  [8080, 'marathon'],
+  [8181, 'exhibitor'],
+])
+
+const html = '<!DOCTYPE html>\n<html><body>It works!</body></html>'
+
+async function failing(
+  { name }: FakeNode,
+  fault: HttpFault,
+  { port, path, timeoutMs }: HttpRequest,
+): Promise<ServiceAnswer> {
+  const answer = (status: number, text: string, headers = {}) => ({ status, headers, body: Buffer.from(text) })
+  switch (fault) {
+    case '401':
+      return answer(401, '', { 'www-authenticate': 'acsjwt' })
+    case 'html':
+      return answer(200, html, { 'content-type': 'text/html' })
+    case '307':
+      return answer(307, '', { location: `//192.0.2.1:${port}${path}` })
+    case '503':
+      return answer(503, 'No leader elected')
+    case 'garbage':
+      return answer(200, '{"slaves": [')
+    case 'closed':
+      throw new PortClosed(name, { what: `nobody listens at port ${port} of ${name}` })
+    case 'slow':
+      await new Promise(resolve => setTimeout(resolve, timeoutMs).unref())
+      throw new TimeLimitPassed(name, { what: `${name} did not answer ${path} within ${timeoutMs} ms` })
+  }
+}
+
+const json = (value: unknown): ServiceAnswer => ({
+  status: 200,
+  headers: { 'content-type': 'application/json' },
+  body: Buffer.from(JSON.stringify(value)),
+})
+
+const recordedFolder = new URL('../fixtures/mesos/recorded/', import.meta.url)
+type Recording = Readonly<Record<string, unknown>>
+const recordings = new Map<string, Recording>()
+
+function recorded(path: string): Recording {
+  const recording: Recording = recordings.get(path) ?? JSON.parse(readFileSync(new URL(path, recordedFolder), 'utf8'))
+  recordings.set(path, recording)
+  return recording
+}
+
+function fewMetrics(path: string): Recording {
+  const isRead = (name: string) =>
+    /^registrar\/log\/|^master\/(elected|slaves_|\w+_percent$)|^registrar\/registry_size/.test(name)
+  const few =
+    recordings.get(`few of ${path}`) ??
+    Object.fromEntries(Object.entries(recorded(path)).filter(([name]) => isRead(name)))
+  recordings.set(`few of ${path}`, few)
+  return few
+}
+
+const withSlaves = z.object({ slaves: z.array(z.record(z.string(), z.unknown())) })
+
+const folders = {
+  leading: 'steady/leader',
+  standby: 'steady/standby',
+  'elected-not-recovered': 'quorum_lost/elected_without_quorum',
+} as const
+
+function mesos(cluster: FakeCluster, node: FakeNode, path: string): ServiceAnswer {
+  const redirect = (to: string): ServiceAnswer =>
+    node.namesLeader === undefined
+      ? { status: 503, headers: {}, body: Buffer.from('No leader elected') }
+      : { status: 307, headers: { location: `//${node.namesLeader}:5050${to}` }, body: Buffer.alloc(0) }
+  const folder = folders[node.mesos]
+  switch (path) {
+    case '/metrics/snapshot':
+      return json({
+        ...(node.hasFewMetrics ? fewMetrics : recorded)(`${folder}/metrics_snapshot.json`),
+        'registrar/log/recovered': node.recovered ? 1 : 0,
+        'registrar/log/ensemble_size': node.logMembers,
+        'master/uptime_secs': node.uptime,
+        ...(node.overlayRecovered !== undefined && { 'overlay/master/log/recovered': node.overlayRecovered }),
+        ...(node.mesos === 'leading'
+          ? { 'master/slaves_unreachable': Math.max(cluster.unreachableAgents, cluster.lost.length) }
+          : {}),
+      })
+    case '/redirect':
+      return redirect('')
+    case '/state':
+      if (node.mesos === 'standby') return redirect('/master/state')
+      return json({ ...recorded(`${folder}/state.json`), ...(node.mesos === 'leading' ? agentsIn(cluster) : {}) })
+    case '/slaves':
+      if (node.mesos === 'standby') return redirect('/master/slaves')
+      return json(node.mesos === 'leading' ? slavesOf(cluster) : { slaves: [], recovered_slaves: [] })
+    case '/state-summary':
+      if (node.mesos === 'standby') return redirect(`/master${path}`)
+      return json({ ...recorded(`${folder}/state-summary.json`), ...inBrief(cluster) })
+    case '/roles':
+      return node.mesos === 'standby' ? redirect(`/master${path}`) : json(recorded(`${folder}/roles.json`))
+    case '/frameworks':
+      return node.mesos === 'standby' ? redirect('/master/frameworks') : json(frameworksOf(cluster))
+    case '/version':
+      return json({ ...recorded(`${folder}/version.json`), ...(node.mesosVersion && { version: node.mesosVersion }) })
+    case '/flags':
+      return json(recorded(`${folder}/flags.json`))
+    case '/maintenance/status':
+      return json({ down_machines: cluster.maintenance.map(ip => ({ hostname: ip, ip })) })
+    case '/overlay-master/state':
+      return cluster.overlays[0] ? json(cluster.overlays[0]) : { status: 404, headers: {}, body: Buffer.alloc(0) }
+    case '/registrar(1)/registry': {
+      if (node.mesos !== 'leading') return json({})
+      const registry = cluster.registries.length > 1 ? cluster.registries.shift() : cluster.registries[0]
+      return json(registry ?? { ...recorded(`${folder}/registrar_registry.json`), ...lostIn(cluster) })
+    }
+    default:
+      return { status: 404, headers: {}, body: Buffer.alloc(0) }
+  }
+}
+
+/** The recorded agents' other fields stay as they were; who they are comes from the test. */
+function agentsIn({ agents, unreachableAgents }: FakeCluster) {
+  const [model] = withSlaves.parse(recorded('steady/leader/state.json')).slaves
+  const slaves = agents.map(({ id, hostname, address, active, drain, deactivated, reserved = [] }) => ({
+    ...model,
+    id,
+    hostname,
+    active: active && !drain && !deactivated,
+    pid: `slave(1)@${address}:5051`,
+    reserved_resources_full: fullByRole(reserved),
+    deactivated: deactivated === true || drain !== undefined,
+    ...(drain ? { drain_info: { state: drain } } : {}),
+  }))
+  return { slaves, unreachable_slaves: unreachableAgents }
+}
+
+const inBrief = ({ agents }: FakeCluster) => {
+  const { slaves } = withSlaves.parse(recorded('steady/leader/state-summary.json'))
+  return { slaves: agents.map(({ id, hostname }) => ({ ...slaves[0], id, hostname })) }
+}
+
+/** Once an agent was lost, the registry names those of the test; before, it is as recorded. */
+function lostIn({ agents, lost, gone }: FakeCluster) {
+  if (lost.length + gone.length === 0) return {}
+  const entry = (id: string, since: string, deactivated = false) => ({
+    id: { value: id },
+    deactivated,
+    timestamp: { nanoseconds: Date.parse(since) * 1e6 },
+  })
+  return {
+    slaves: {
+      slaves: agents
+        .filter(({ id }) => !gone.includes(id))
+        .map(({ id, hostname }) => ({ info: { id: { value: id }, hostname } })),
+    },
+    unreachable: { slaves: lost.map(({ id, since, deactivated }) => entry(id, since, deactivated)) },
+    gone: { slaves: gone.map(id => entry(id, '2026-11-20T03:00:00Z')) },
+  }
+}
+
+const markAgentGone = z.object({
+  type: z.literal('MARK_AGENT_GONE'),
+  mark_agent_gone: z.object({ agent_id: z.object({ value: z.string() }) }),
+})
+
+function frameworksOf({ frameworks }: FakeCluster) {
+  const [model] = z
+    .object({ frameworks: z.array(z.record(z.string(), z.unknown())) })
+    .parse(recorded('steady/leader/frameworks.json')).frameworks
+  const shown = (removed: boolean) =>
+    frameworks
+      .filter(each => (each.removed ?? false) === removed)
+      .map(({ id, name, roles, connected, tasks = 0 }) => ({
+        ...model,
+        id,
+        name,
+        roles,
+        connected,
+        active: connected,
+        tasks: typeof tasks === 'number' ? Array.from({ length: tasks }, () => ({})) : tasks,
+        unregistered_time: removed ? Date.parse('2026-11-20T02:11:00Z') / 1000 : 0,
+      }))
+  return { frameworks: shown(false), completed_frameworks: shown(true), unregistered_frameworks: [] }
+}
+
+/** As the lab's Mesos, which keeps to the rules of the real one. */
+function reserve({ agents }: FakeCluster, type: ReservingCall, call: Json): ServiceAnswer {
+  const { agent: id, resources } = reservingRequest(type, call)
+  const agent = agents.find(each => each.id === id)
+  try {
+    if (!agent) throw new NotPossible(400, 'No agent found with specified ID')
+    agent.reserved = reservedAfter(agent.reserved ?? [], type, resources)
+    return { status: 202, headers: {}, body: Buffer.alloc(0) }
+  } catch (error) {
+    if (error instanceof NotPossible) return { status: error.status, headers: {}, body: Buffer.from(error.message) }
+    throw error
+  }
+}
+
+/** As recorded in drain. Tasks end when the test says so. */
+function changeStanding({ agents }: FakeCluster, type: DrainingCall, id: string): ServiceAnswer {
+  const answer = (status: number, text = '') => ({ status, headers: {}, body: Buffer.from(text) })
+  const agent = agents.find(each => each.id === id)
+  if (!agent) return answer(400, 'Unknown agent')
+  if (type === 'DRAIN_AGENT') agent.drain = 'DRAINING'
+  else if (type === 'DEACTIVATE_AGENT') agent.deactivated = true
+  else if (agent.drain === 'DRAINING') return answer(400, 'Agent is still in the DRAINING state')
+  else {
+    delete agent.drain
+    agent.deactivated = false
+  }
+  return answer(200)
+}
+
+/** As recorded in agent_reimaged: 200 without a body. */
+function operatorCall(cluster: FakeCluster, node: FakeNode, body: string): ServiceAnswer {
+  if (node.mesos !== 'leading') return { status: 307, headers: {}, body: Buffer.alloc(0) }
+  const call = parseJson(body)
+  const type = textAt(call, 'type')
+  if (isReserving(type)) return reserve(cluster, type, call)
+  if (isDraining(type))
+    return changeStanding(cluster, type, textAt(objectAt(objectAt(call, type.toLowerCase()), 'agent_id'), 'value'))
+  markGone(cluster, markAgentGone.parse(JSON.parse(body)).mark_agent_gone.agent_id.value)
+  return { status: 200, headers: {}, body: Buffer.alloc(0) }
+}
+
+export function markGone(cluster: FakeCluster, id: string): void {
+  const at = cluster.lost.findIndex(lost => lost.id === id)
+  if (at >= 0) cluster.lost.splice(at, 1)
+  const listed = cluster.agents.findIndex(agent => agent.id === id)
+  // Real Mesos goes on listing one that it has awaited since a change of leader.
+  if (listed >= 0 && !cluster.agents[listed]?.awaited) cluster.agents.splice(listed, 1)
+  cluster.gone.push(id)
+}
+
+/** `/slaves` of a leader, as recorded in agent_away_after_failover. */
+const slavesOf = (cluster: FakeCluster) => ({
+  slaves: agentsIn({ ...cluster, agents: cluster.agents.filter(({ awaited }) => !awaited) }).slaves,
+  recovered_slaves: cluster.agents
+    .filter(({ awaited }) => awaited)
+    .map(({ id, hostname }) => ({ id, hostname, port: 5051, attributes: {} })),
+})
+
+/** Of every instance: the others pass questions on to the leader. */
+const marathon = ({ marathon }: FakeCluster): Readonly<Record<string, unknown>> => ({
+  '/v2/info': {
+    name: 'marathon',
+    version: '1.11.24',
+    elected: true,
+    leader: `${marathon.leader}:8080`,
+    frameworkId: marathon.frameworkId,
+  },
+  '/v2/deployments': marathon.deployments,
+  '/v2/queue': { queue: [] },
+  '/v2/apps?embed=apps.counts': { apps: marathon.apps },
+  '/v2/pods/::status': marathon.pods,
+  '/v2/apps?embed=apps.counts&embed=apps.deployments': { apps: marathon.apps },
+  '/v2/groups?embed=group.groups&embed=group.apps&embed=group.pods': {
+    id: '/',
+    apps: marathon.definitions,
+    groups: [],
+  },
+})
+
+const exhibitor = ({ exhibitor }: FakeCluster): Readonly<Record<string, unknown>> => ({
+  '/exhibitor/v1/cluster/status': exhibitor.rows,
+  '/exhibitor/v1/config/get-state': { running: true, config: { rollInProgress: exhibitor.rolling } },
+})
