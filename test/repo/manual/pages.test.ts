@@ -61,7 +61,9 @@ test('every flag is explained on some page', () => {
 
 test('the index of the manual links to every page', () => {
   const linked = linksOf(page('runbooks/README.md')).map(({ path }) => path)
-  const manual = pages.map(({ path }) => path).filter(path => !path.endsWith('README.md'))
+  const manual = pages
+    .map(({ path }) => path)
+    .filter(path => path.startsWith('runbooks/') && !path.endsWith('README.md'))
   expect(linked.toSorted()).toEqual(manual.toSorted())
 })
 

@@ -14,9 +14,10 @@ export function page(path: string): Page {
   return { path, text: readFileSync(join(root, path), 'utf8') }
 }
 
-/** The README and every page of the manual. */
+/** The README, CONTRIBUTING and every page of the manual. */
 export const pages: readonly Page[] = [
   'README.md',
+  'CONTRIBUTING.md',
   ...readdirSync(join(root, 'runbooks'))
     .filter(name => name.endsWith('.md'))
     .map(name => `runbooks/${name}`),
