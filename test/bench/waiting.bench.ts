@@ -64,7 +64,7 @@ async function manyBackups(desk: BenchDesk, before: string, last: string): Promi
   desk.configure({ store: { s3: { bucket, endpoint, region, pathStyle: true } } })
   desk.time([process.execPath, join(import.meta.dirname, 'many-backups-once.ts'), '600'])
   await compare('backup list of 600', 3, 0.5, both(desk, { '0.3.0': before }, 'backup', 'list'))
-  await compare('backup list of 600 beside 0.4.0', 5, 1.1, both(desk, { '0.4.0': last }, 'backup', 'list'))
+  await compare('backup list of 600 beside 0.4.0', 11, 1.1, both(desk, { '0.4.0': last }, 'backup', 'list'))
   desk.configure()
 }
 
