@@ -14,6 +14,10 @@ import { findEarlier, findNewestGood } from '../store/newest-good.ts'
 import { figuresIn, findLosses, shrinking } from '../store/shrunk.ts'
 import { backedUpTree } from './tree-size.ts'
 
+/** Lost apps are restored through Marathon, or as its znodes if all are gone. */
+const appRestores = ['marathon', 'path'] as const
+type AppRestore = (typeof appRestores)[number]
+
 export interface BackupStatus {
   readonly newest: {
     readonly backup: string
@@ -30,7 +34,12 @@ export interface BackupStatus {
   /** If the newest has far less in it than the one before. */
   readonly shrunk?: { readonly before: string; readonly says: string } | undefined
   /** The number of apps in the newest backup, preferably a good one. */
-  readonly apps: { readonly backup: string; readonly count: number } | null
+  readonly apps: {
+    readonly backup: string
+    readonly count: number
+    /** The restores of apps that this backup would refuse, if there are any. */
+    readonly cannotRestore?: readonly AppRestore[]
+  } | null
   /** The same of the good one before it. */
   readonly appsBefore?: { readonly backup: string; readonly count: number } | null
   /** If there is none in a bucket that keeps old versions. */
@@ -56,7 +65,7 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
     ...(assessed && isFlawedButRestorable(assessed) && ({ isRestorable: true } as const)),
   }))
   const readable = passedOver.flatMap(({ assessed }) => assessed ?? [])
-  const compared = newest ?? readable.find(restoresApps) ?? readable[0]
+  const compared = newest ?? readable.toSorted((a, b) => findRefused(a).length - findRefused(b).length)[0]
   const apps = appsIn(compared ? [compared] : [])
   if (!newest)
     return { newest: null, apps, passedOver: others, deletedHint: await findDeletedBackupsHint(await world.store()) }
@@ -76,14 +85,16 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
   }
 }
 
-/** Lost apps are restored through Marathon, or as its znodes if all are gone. */
-const restoresApps = (backup: AssessedBackup): boolean => mayRestore(backup, 'marathon') && mayRestore(backup, 'path')
+const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
+  appRestores.filter(what => !mayRestore(backup, what))
 
 /** Of the first that has Marathon's. */
 function appsIn(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
-  for (const { backup, manifest } of backups) {
-    const count = figuresIn(manifest).get('apps')
-    if (count !== undefined) return { backup, count }
+  for (const one of backups) {
+    const count = figuresIn(one.manifest).get('apps')
+    if (count === undefined) continue
+    const cannotRestore = findRefused(one)
+    return { backup: one.backup, count, ...(cannotRestore.length > 0 && { cannotRestore }) }
   }
   return null
 }

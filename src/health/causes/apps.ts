@@ -13,7 +13,13 @@ const appsLost: CauseRow = {
     if (!then || now === undefined || now >= then.count) return []
     const says = `Marathon has ${now} of the ${then.count} apps that it had in backup ${then.backup}.`
     const restore = `dcosctl restore ${then.backup} --only`
-    if (now > 0) return [{ says, next: [`unless it was meant to go, restore what is missing:  ${restore} marathon`] }]
+    const { cannotRestore = [] } = then
+    if (now > 0 || cannotRestore.includes('path')) {
+      if (!cannotRestore.includes('marathon'))
+        return [{ says, next: [`unless it was meant to go, restore what is missing:  ${restore} marathon`] }]
+      const next = ['look for a backup that can, in each store:  dcosctl backup list']
+      return [{ says: `${says} That backup can't restore them.`, next }]
+    }
     // New apps would run beside the old tasks. With its old znodes Marathon continues with those.
     const all = masters.map(({ name }) => name)
     const next = [

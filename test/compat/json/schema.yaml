@@ -1045,6 +1045,8 @@
   .notes: array
   .notes[]: string
   .onFailure: '"end" | "pause"'
+  .reportNotes: array
+  .reportNotes[]: string
   .runbook: string
   .stages: array
   .stages[]: object
@@ -2862,6 +2864,8 @@ status:
   .backup.last.value: object
   .backup.last.value.apps: null | object
   .backup.last.value.apps.backup: string
+  .backup.last.value.apps.cannotRestore: array
+  .backup.last.value.apps.cannotRestore[]: '"marathon" | "path"'
   .backup.last.value.apps.count: number
   .backup.last.value.appsBefore: null | object
   .backup.last.value.appsBefore.backup: string
@@ -2894,6 +2898,8 @@ status:
   .backup.value: object
   .backup.value.apps: null | object
   .backup.value.apps.backup: string
+  .backup.value.apps.cannotRestore: array
+  .backup.value.apps.cannotRestore[]: '"marathon" | "path"'
   .backup.value.apps.count: number
   .backup.value.appsBefore: null | object
   .backup.value.appsBefore.backup: string
@@ -3107,6 +3113,7 @@ status:
   .stores.last.at: string
   .stores.last.value: array
   .stores.last.value[]: object
+  .stores.last.value[].hasLatest: boolean
   .stores.last.value[].name: string
   .stores.last.value[].newest: null | object
   .stores.last.value[].newest.backup: string
@@ -3122,6 +3129,7 @@ status:
   .stores.trouble: string
   .stores.value: array
   .stores.value[]: object
+  .stores.value[].hasLatest: boolean
   .stores.value[].name: string
   .stores.value[].newest: null | object
   .stores.value[].newest.backup: string
@@ -3143,6 +3151,8 @@ status (ensemble):
   .backup.last.value: object
   .backup.last.value.apps: null | object
   .backup.last.value.apps.backup: string
+  .backup.last.value.apps.cannotRestore: array
+  .backup.last.value.apps.cannotRestore[]: '"marathon" | "path"'
   .backup.last.value.apps.count: number
   .backup.last.value.appsBefore: null | object
   .backup.last.value.appsBefore.backup: string
@@ -3175,6 +3185,8 @@ status (ensemble):
   .backup.value: object
   .backup.value.apps: null | object
   .backup.value.apps.backup: string
+  .backup.value.apps.cannotRestore: array
+  .backup.value.apps.cannotRestore[]: '"marathon" | "path"'
   .backup.value.apps.count: number
   .backup.value.appsBefore: null | object
   .backup.value.appsBefore.backup: string
@@ -3284,6 +3296,7 @@ status (ensemble):
   .stores.last.at: string
   .stores.last.value: array
   .stores.last.value[]: object
+  .stores.last.value[].hasLatest: boolean
   .stores.last.value[].name: string
   .stores.last.value[].newest: null | object
   .stores.last.value[].newest.backup: string
@@ -3299,6 +3312,7 @@ status (ensemble):
   .stores.trouble: string
   .stores.value: array
   .stores.value[]: object
+  .stores.value[].hasLatest: boolean
   .stores.value[].name: string
   .stores.value[].newest: null | object
   .stores.value[].newest.backup: string
