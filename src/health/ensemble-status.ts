@@ -11,23 +11,15 @@ import { useAnswersAgain } from '../cluster/discovery/shared-answer.ts'
 import { serverState } from '../cluster/discovery/zookeeper-server.ts'
 import { hex } from '../formats/zookeeper/damage.ts'
 import { answerTo } from './ask-again.ts'
-import {
-  type BackupStatus,
-  backupStatus,
-  type Nightly,
-  nightlyHere,
-  paragraph,
-  sayBackups,
-  sayNightly,
-} from './backup-status.ts'
+import { type BackupStatus, backupStatus, type Nightly, nightlyHere, paragraph, sayNightly } from './backup-status.ts'
 import { backupShrunk, znodesLost } from './causes/apps.ts'
 import { asCauses } from './causes/diagnose.ts'
 import { membersDisagree } from './causes/members.ts'
 import { causeLines, remediesOf } from './causes/say-causes.ts'
 import { type Answer, type Cause, knownNow } from './cluster-status.ts'
-import { sayOr } from './status-page.ts'
 import { lockOf } from './status-parts.ts'
-import { sayStores, storeProblems, withNewestElsewhere } from './store-status.ts'
+import { sayOr } from './status-words.ts'
+import { formatBackupParagraph, sayStores, storeProblems } from './store-status.ts'
 import { largestTree } from './znodes-lost.ts'
 
 interface MemberRow {
@@ -105,14 +97,7 @@ export function ensemblePage(
       'Run',
       sayOr(lock, says => [says ?? 'none'], now),
     ),
-    ...paragraph(
-      'Backup',
-      withNewestElsewhere(
-        sayOr(backup, backups => sayBackups(backups, now), now),
-        stores,
-        now,
-      ),
-    ),
+    ...paragraph('Backup', formatBackupParagraph({ backup, stores }, now)),
     ...paragraph('Stores', [...sayStores(stores, now), ...storeProblems(stores).map(({ says }) => says)]),
     ...paragraph('Nightly', sayOr(nightly, sayNightly, now)),
     ...(next.length > 0 ? ['', 'Try this:', ...next.flatMap(line => foldLine(`  * ${withoutLineBreaks(line)}`))] : []),

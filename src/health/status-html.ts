@@ -2,13 +2,13 @@
 
 import { type Html, html, htmlFacts, htmlList, htmlPage, htmlTable } from '../cli/progress/html.ts'
 import { sayLostLogs } from '../cluster/discovery/lost-logs.ts'
-import { sayBackups, sayNightly } from './backup-status.ts'
+import { sayNightly } from './backup-status.ts'
 import { sayMoment } from './causes/cause.ts'
 import { sayCauses } from './causes/say-causes.ts'
 import type { ClusterStatus } from './cluster-status.ts'
-import { cellNow as cell, sayOr } from './status-page.ts'
-import { masterTroubles, sayAgents, sayApps, sayQuorum } from './status-words.ts'
-import { sayStores, withNewestElsewhere } from './store-status.ts'
+import { cellNow as cell } from './status-page.ts'
+import { masterTroubles, sayAgents, sayApps, sayOr, sayQuorum } from './status-words.ts'
+import { formatBackupParagraph, sayStores } from './store-status.ts'
 
 /** For a page that cron writes, on a wall. */
 const reloadsAfterSeconds = 60
@@ -20,11 +20,7 @@ export function statusHtml(status: ClusterStatus, now: Date): string {
   ])
   const troubles = [...masterTroubles(masters, now, causes), ...(lostLogs.length > 0 ? [sayLostLogs(lostLogs)] : [])]
   const wrong = sayCauses(causes).map(says => html`<p class="bad"><b>${says}</b></p>`)
-  const backups = withNewestElsewhere(
-    sayOr(status.backup, backup => sayBackups(backup, now), now),
-    status.stores,
-    now,
-  )
+  const backups = formatBackupParagraph(status, now)
   return htmlPage(
     `${cluster.name}: status`,
     html`<h1>DC/OS cluster ${cluster.name}</h1>

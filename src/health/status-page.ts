@@ -2,14 +2,13 @@
 
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { foldLine, textColumns } from '../base/text/wrap.ts'
-import { sayRoughly } from '../cli/progress/durations.ts'
 import { table } from '../cli/table.ts'
 import { sayLostLogs } from '../cluster/discovery/lost-logs.ts'
-import { paragraph, sayBackups, sayNightly } from './backup-status.ts'
+import { paragraph, sayNightly } from './backup-status.ts'
 import { causeLines } from './causes/say-causes.ts'
 import type { Answer, ClusterStatus } from './cluster-status.ts'
-import { masterTroubles, type Said, sayAgents, sayApps, sayChecks, sayQuorum } from './status-words.ts'
-import { sayStores, withNewestElsewhere } from './store-status.ts'
+import { masterTroubles, type Said, sayAgents, sayApps, sayChecks, sayOr, sayQuorum } from './status-words.ts'
+import { formatBackupParagraph, sayStores } from './store-status.ts'
 
 /** Lines that belong together. */
 export interface StatusBlock {
@@ -29,7 +28,7 @@ export function statusBlocks(
   now: Date,
   heading: readonly string[] = [],
 ): readonly StatusBlock[] {
-  const { masters, lostLogs, agents, apps, lock, backup, nightly, checks, causes, next } = status
+  const { masters, lostLogs, agents, apps, lock, nightly, checks, causes, next } = status
   const rows = masters.map(({ name, address, version, zookeeper, mesos, marathon }) => [
     ...[name, address, cell(version), cell(zookeeper), cell(mesos), cellNow(marathon)],
   ])
@@ -48,16 +47,7 @@ export function statusBlocks(
     say('Agents', agents, sayAgents),
     say('Apps', apps, sayApps),
     say('Run', lock, held => [held ?? 'none']),
-    shrinking(
-      paragraph(
-        'Backup',
-        withNewestElsewhere(
-          sayOr(backup, backups => sayBackups(backups, now), now),
-          status.stores,
-          now,
-        ),
-      ),
-    ),
+    shrinking(paragraph('Backup', formatBackupParagraph(status, now))),
     shrinking(paragraph('Stores', sayStores(status.stores, now))),
     say('Nightly', nightly, sayNightly),
     ...(checks ? [say('Checks', checks, checked => sayChecks(checked, now))] : []),
@@ -76,15 +66,6 @@ export const cellNow = (value: Answer<string>): string => ('value' in value ? va
 /** As at the end of an error, so that people know where to look for it. */
 const nextBlocks = (next: readonly string[]): readonly StatusBlock[] =>
   next.length > 0 ? [fixed(['Try this:']), { lines: next.map(each => `  * ${withoutLineBreaks(each)}`), least: 2 }] : []
-
-/** What is known; else the reason why not, below what was known before and its age. */
-export function sayOr<T>(value: Answer<T>, words: (value: T) => Said, now: Date): Said {
-  if ('value' in value) return words(value.value)
-  const { trouble, last } = value
-  if (!last) return [`? ${trouble}`]
-  const age = sayRoughly((now.getTime() - last.at.getTime()) / 1000)
-  return [...words(last.value), `This is ${age} old: ${trouble}`]
-}
 
 /** The page on so many lines: the longest paragraphs lose their ends. */
 export function fitted(blocks: readonly StatusBlock[], height: number): readonly string[] {

@@ -95,3 +95,12 @@ export function sayChecks({ at, all, failed }: CheckedHealth, now: Date): Said {
   const said = [failed.length > open ? `${failed.length - open} failed` : [], open > 0 ? `${open} got no answer` : []]
   return [`Of ${all}, ${said.flat().join(', ')} ${ago}`, ...failed.map(({ id, saw }) => `${id}: ${saw}`)]
 }
+
+/** What is known; else the reason why not, below what was known before and its age. */
+export function sayOr<T>(value: Answer<T>, words: (value: T) => Said, now: Date): Said {
+  if ('value' in value) return words(value.value)
+  const { trouble, last } = value
+  if (!last) return [`? ${trouble}`]
+  const age = sayRoughly((now.getTime() - last.at.getTime()) / 1000)
+  return [...words(last.value), `This is ${age} old: ${trouble}`]
+}

@@ -3,7 +3,9 @@
 import type { StoreState } from '../backup/copy/store-states.ts'
 import { ageOf } from '../cluster/config/duration.ts'
 import { mainStore } from '../cluster/config/schema.ts'
+import { type BackupStatus, sayBackups } from './backup-status.ts'
 import { type Answer, knownNow } from './cluster-status.ts'
+import { sayOr } from './status-words.ts'
 
 /** Without a main store that can't be read: `backupStatus` fails with that. */
 export const storeProblems = (
@@ -13,24 +15,23 @@ export const storeProblems = (
     problem && (name !== mainStore || problem.kind !== 'unreachable') ? problem : [],
   )
 
-/**
- * The paragraph "Backup". It begins with the backup that `latest` names, also if only another store has that.
- * @param ofMain what is said of the main store
- */
-export function withNewestElsewhere(
-  ofMain: readonly string[],
-  stores: Answer<readonly StoreState[]> | undefined,
+/** Returns the paragraph "Backup". It begins with the backup that `latest` names, also if only another store has that. */
+export function formatBackupParagraph(
+  {
+    backup,
+    stores,
+  }: { readonly backup: Answer<BackupStatus>; readonly stores?: Answer<readonly StoreState[]> | undefined },
   now: Date,
 ): readonly string[] {
-  const [main, ...copies] = (stores && knownNow(stores)) ?? []
-  const finishedMs = ({ newest }: StoreState) => (newest ? Date.parse(newest.finished) : 0)
-  // Without a problem, what the main store lacks was removed from it on purpose.
-  if (!main?.problem) return ofMain
-  const { name, newest } = copies.reduce((one, other) => (finishedMs(other) > finishedMs(one) ? other : one), main)
-  if (name === mainStore || !newest || newest.backup === main.newest?.backup) return ofMain
-  const [first, ...rest] = ofMain
-  const elsewhere = `${newest.backup}, ${ageOf(newest.finished, now)} old, in store ${name}`
-  return [elsewhere, `In ${mainStore}: ${first}`, ...rest]
+  const inMain = sayOr(backup, backups => sayBackups(backups, now), now)
+  const { name, newest } = (stores && knownNow(stores))?.find(({ hasLatest }) => hasLatest) ?? {}
+  if (!newest) return inMain
+  const [first, ...rest] = inMain
+  return [
+    `${newest.backup}, ${ageOf(newest.finished, now)} old, in store ${name}`,
+    `In ${mainStore}: ${first}`,
+    ...rest,
+  ]
 }
 
 /** Nothing about an only store that is as it should be: `sayBackups` says it all. */

@@ -15,6 +15,8 @@ export interface StoreState {
   readonly name: string
   /** Its newest good backup. Missing if the store can't be read. */
   readonly newest?: { readonly backup: string; readonly finished: string } | null
+  /** Set on a store other than the main one if `latest` names its newest backup. */
+  readonly hasLatest?: true
   readonly problem: (StoreProblem & { readonly kind: 'unreachable' | 'lost' | 'behind' }) | null
 }
 
@@ -34,8 +36,11 @@ export async function lookAtStores(world: WithStore): Promise<StoresSeen> {
     withStoreTimeLimit(lookAt(inStore(world, name), name)).catch((error: unknown) => ({ name, error }))
   const [main, ...copies] = await Promise.all([look(mainStore), ...storeNames(world).slice(1).map(look)])
   const best = copies.reduce((one, other) => (isNewer(newestIn(other), newestIn(one)) ? other : one), main)
+  const states = await Promise.all([main, ...copies].map(one => stateOf(inStore(world, one.name), one, best)))
+  // Without a problem, what the main store lacks was removed from it on purpose.
+  const elsewhere = best !== main && states[0]?.problem ? best.name : undefined
   return {
-    states: await Promise.all([main, ...copies].map(one => stateOf(inStore(world, one.name), one, best))),
+    states: states.map(state => (state.name === elsewhere ? { ...state, hasLatest: true } : state)),
     best: 'error' in best ? { unknown: because(best.error) } : best,
   }
 }
