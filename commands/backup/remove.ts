@@ -28,13 +28,10 @@ The store keeps a record of the removal, so that no host reports the backup as l
     const { startRun } = await import('../../src/runs/start.ts')
     const { reportRun } = await import('../../src/runs/report.ts')
     const { inStore } = await import('../../src/cluster/context/stores.ts')
-    const { toStderr } = await import('../../src/base/text/terminal.ts')
     return withWorld(flags, async opened => {
       const world = inStore(opened, flags.store)
       const { plan, preview, warning } = await planRemoveOrForget(world, args.backup, flags.reason)
-      // Without a question there is no preview, but the warning is for everybody.
-      if (flags.confirm !== undefined || !process.stdin.isTTY || !process.stderr.isTTY) toStderr(warning)
-      await confirm(plan.cluster.name, plan.title, flags.confirm, `${preview}\n${warning}`)
+      await confirm(plan.cluster.name, plan.title, flags.confirm, `${preview}\n`, warning)
       return this.report(reportRun(await startRun(world, plan, flags)))
     })
   }

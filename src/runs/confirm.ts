@@ -16,20 +16,29 @@ export async function confirmPlan(plan: DcosPlan, given: string | undefined): Pr
 
 /**
  * @param preview shown before the question
+ * @param warning shown after the preview, and also if no question is asked
  * @throws DcosctlError REFUSED if the answer is wrong, or nobody is there to ask
  */
-export async function confirm(cluster: string, what: string, given: string | undefined, preview = ''): Promise<void> {
+export async function confirm(
+  cluster: string,
+  what: string,
+  given: string | undefined,
+  preview = '',
+  warning?: string,
+): Promise<void> {
+  const willAsk = given === undefined && process.stdin.isTTY && process.stderr.isTTY
+  if (willAsk) toStderr(preview)
+  if (warning !== undefined) toStderr(warning)
   if (given === cluster) return
   if (given !== undefined) {
     throw refused(`--confirm names ${given}, but this cluster is ${cluster}.`)
   }
-  if (!process.stdin.isTTY || !process.stderr.isTTY) {
+  if (!willAsk) {
     throw refused(
       `${what}: this needs your confirmation, and there is no terminal to ask on.`,
       `add this to the command:  --confirm ${cluster}`,
     )
   }
-  toStderr(preview)
   const typed = await askPerson(`${what}.\nType \`${cluster}\` to continue: `)
   if (typed === cluster) return
   throw refused(typed ? `You typed \`${typed}\`, not \`${cluster}\`.` : 'You did not confirm.')
