@@ -7,7 +7,7 @@ import { isReadable, type MemberOnDisk, type ReadableMember } from '../src/plan/
 import { compareNames } from '../src/plan/facts/ranks.ts'
 import type { Acceptance, TimeLimit } from '../src/plan/types.ts'
 import { gate, stage, stages } from '../src/plan/words.ts'
-import { type BackupOptions, backUp, notIncluded } from './backup.ts'
+import { type BackupOptions, backUp } from './backup.ts'
 
 export interface FactsAtRest {
   readonly cluster: { readonly name: string; readonly id: string }
@@ -41,6 +41,9 @@ export function backupAtRest(
   const absent = [...missing, ...unreadable.map(({ name, why }) => ({ what: `files of ${name}`, why }))]
   const objects = objectsAtRest(readable).filter(({ what }) => !isEnsemble || what !== 'replicated-logs')
   const accepted = options.accepted.some(({ what }) => what === 'no-majority-lock')
+  const reportNotes = isEnsemble
+    ? []
+    : [`Not included: ${listAll(missing.map(({ what }) => what))}, because ZooKeeper has no quorum.`]
   return {
     format: 1,
     runbook: 'backup',
@@ -51,15 +54,14 @@ export function backupAtRest(
     notes: [
       ...(best ? [chosen(best, others)] : []),
       ...unreadable.map(({ name, why }) => `${name} can't be read: ${why}`),
-      ...(isEnsemble
-        ? []
-        : [`${notIncluded}${listAll(missing.map(({ what }) => what))}, because ZooKeeper has no quorum.`]),
+      ...reportNotes,
       `The last transactions may not have been committed. The manifest says whether a majority of the ${node}s has them.`,
       accepted
         ? `No lock protects this backup, because too few ${node}s can be reached. You accepted that.`
         : `A lock on the ${node}s' disks keeps other runs out.`,
       'Nothing is started or stopped.',
     ],
+    ...(reportNotes.length > 0 && { reportNotes }),
     accepted: options.accepted,
     stages: stages(
       stage('preflight', 'Check what can be copied', [

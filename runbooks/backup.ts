@@ -51,7 +51,7 @@ export function backup(
 ): DcosPlan {
   const { way, unavailable = [] } = options
   const serving = [...facts.masters, ...unavailable.filter(({ serves }) => serves)].map(({ name }) => name)
-  const lacking = withoutLeader(facts, unavailable).map(({ what, why }) => `${notIncluded}${what}, because ${why}.`)
+  const lacking = withoutLeader(facts, unavailable).map(({ what, why }) => `Not included: ${what}, because ${why}.`)
   return whileRunning(
     { cluster: facts.cluster, serving, unavailable, lacking },
     { ...options, ...contentsOf(facts, way, unavailable) },
@@ -89,6 +89,7 @@ function whileRunning(
   const { compared } = options
   const objects = compared ? options.objects.map(object => fromMajority(object, compared)) : options.objects
   const disagreement = compared && disagree(compared) ? [formatSourceNote(compared)] : []
+  const reportNotes = [...unavailable.map(({ name, why }) => `${name} is not used as a source: ${why}`), ...lacking]
   return {
     format: 1,
     runbook: 'backup',
@@ -96,12 +97,8 @@ function whileRunning(
     onFailure: 'end',
     cluster,
     title: `Back up ${cluster.name} to ${options.store}`,
-    notes: [
-      ...notesOf(options.way),
-      ...unavailable.map(({ name, why }) => `${name}${notUsed}${why}`),
-      ...lacking,
-      ...disagreement,
-    ],
+    notes: [...notesOf(options.way), ...reportNotes, ...disagreement],
+    ...(reportNotes.length > 0 && { reportNotes }),
     accepted: [],
     stages: stages(
       stage('preflight', 'Check that ZooKeeper has a quorum', [zookeeperQuorum(serving, patience, unreached)]),
@@ -118,13 +115,6 @@ function fromMajority(object: PlannedObject, compared: MemberComparison): Planne
 
 const formatSourceNote = (compared: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(compared)}. ${compared.hasMajority ? 'The data of the majority is copied' : 'The backup is taken all the same, and marked'}.`
-
-const notUsed = ' is not used as a source: '
-export const notIncluded = 'Not included: '
-
-/** Notes about what is missing or could not be used. */
-export const troubleNotes = ({ notes }: Pick<DcosPlan, 'notes'>): readonly string[] =>
-  notes.filter(note => note.startsWith(notIncluded) || note.includes(notUsed))
 
 export interface Contents {
   readonly objects: readonly PlannedObject[]

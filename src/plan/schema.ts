@@ -83,6 +83,7 @@ export function planSchema<A extends ActionData, C extends CheckData>(
       .array(z.strictObject({ of: line, nodes: count, each: count, run: line.exactOptional() }))
       .exactOptional(),
     notes: z.array(z.string()),
+    reportNotes: z.array(z.string()).exactOptional(),
     accepted: z.array(acceptance),
     stages: z.array(stage),
     madeFrom: madeFrom.exactOptional(),

@@ -173,6 +173,8 @@ export interface Plan<A extends ActionData = ActionData, C extends CheckData = C
   readonly estimates?: readonly Estimate[]
   /** Such as expected fail-overs, the point of no return, and what does not survive. */
   readonly notes: readonly string[]
+  /** The notes that the final report repeats, such as data that a backup leaves out. */
+  readonly reportNotes?: readonly string[]
   readonly accepted: readonly Acceptance[]
   readonly stages: readonly Stage<A, C>[]
   /** Only in plans that can be saved and run later. */

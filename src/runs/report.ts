@@ -1,5 +1,4 @@
 // Formats runs: as a table, in detail, and after they end.
-import { troubleNotes } from '../../runbooks/backup.ts'
 import { listSome } from '../base/text/list-some.ts'
 import { paint } from '../base/text/terminal.ts'
 import { points, textColumns, wrap } from '../base/text/wrap.ts'
@@ -110,7 +109,7 @@ export function reportRun(result: ExplainedRun): Report<RunEnding> {
   const warned = explainWarnings(state)
   const prose = [
     `${state.plan.title}: ${outcome.run}. Run ${run}.`,
-    ...troubleNotes(state.plan),
+    ...(state.plan.reportNotes ?? []),
     ...(data?.split('\n') ?? []),
     ...unfinished.map(work => work.state),
     ...(dropped.length > 0

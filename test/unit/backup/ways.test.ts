@@ -2,7 +2,6 @@
 // @module-tag slow
 
 import { expect, test } from 'vitest'
-import { troubleNotes } from '../../../runbooks/backup.ts'
 import { planOfWay } from '../../../src/backup/create/ways.ts'
 import { SshConnectionLost } from '../../../src/clients/ssh/errors.ts'
 import type { DcosPlan } from '../../../src/plan/dcos-plan.ts'
@@ -15,7 +14,7 @@ const file = { patience: { cluster: { within: '2s', every: '1s', steady: '0s' } 
 async function planned({ world }: FakeWorld, way?: string) {
   const waitedFor = new Set<string>()
   const plan = await planOfWay(world, options, { way }, 'ana', what => waitedFor.add(what))
-  return { ...contentsOf(plan), notes: troubleNotes(plan).join('\n'), waitedFor: [...waitedFor] }
+  return { ...contentsOf(plan), notes: (plan.reportNotes ?? []).join('\n'), waitedFor: [...waitedFor] }
 }
 
 function contentsOf({ stages }: DcosPlan) {
