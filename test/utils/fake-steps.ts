@@ -53,7 +53,10 @@ export class FakeSteps {
 
   /** Undefined for a script that has nothing to do with steps. */
   answer(node: FakeNode, script: string, { args = [], stdin }: RunOptions): string | undefined {
-    if (script === stepStateScript) return this.#sent(node, 'look', this.#look(args[0] ?? ''))
+    if (script === stepStateScript) {
+      const [folder = '', unit = '', base] = args
+      return this.#sent(node, 'look', this.#look(folder) + (base && !this.#other(base, unit) ? 'other=none\n' : ''))
+    }
     if (script === probeScript) {
       if (this.problem !== undefined) throw new ScriptFailed(node.name, 4, this.problem, 'looking at a step')
       return this.#look(args[1] ?? '')

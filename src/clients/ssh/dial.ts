@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream'
 import ssh2, { type Algorithms, type AnyAuthMethod, type ServerHostKeyAlgorithm } from 'ssh2'
 import { because, hasCode } from '../../base/errors.ts'
 import { fingerprint } from '../../formats/ssh-key.ts'
+import { coalesceWrites } from './coalesce-writes.ts'
 import { SshConnection } from './connection.ts'
 import {
   ForwardingRefused,
@@ -66,7 +67,7 @@ function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
 export async function dial(target: SshTarget, pulse: Keepalive, jump?: SshConnection): Promise<SshConnection> {
   const { host, port } = target
   // Without noDelay, two packets of the handshake in a row would wait 40 ms for a delayed acknowledgement.
-  if (!jump) return logIn(target, pulse, connect({ host, port, noDelay: true }), undefined)
+  if (!jump) return logIn(target, pulse, coalesceWrites(connect({ host, port, noDelay: true })), undefined)
   const tunnel = await jump.forward(host, port, { timeoutMs: pulse.connectTimeoutMs }).catch((error: unknown) => {
     throw noTunnel(target, jump.node, error)
   })

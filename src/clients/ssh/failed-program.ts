@@ -106,6 +106,8 @@ function programOf(words: readonly Word[]): string | undefined {
 
 /** Takes the reports out of stderr. One that is not whole yet stays. */
 export function takeFailures(stderr: Buffer, token: string): { readonly rest: Buffer; readonly last?: FailedProgram } {
+  // Each script has a token of its own, and compiling an expression for it is slow.
+  if (!stderr.includes(`${token} failed `)) return { rest: stderr }
   let last: FailedProgram | undefined
   const report = new RegExp(`\\n${token} failed ([\\w.+-]{1,64}) (\\d{1,3})\\n`, 'g')
   const rest = stderr.toString('latin1').replace(report, (_, name: string, exit: string) => {

@@ -70,6 +70,17 @@ export async function lookAtStep(host: Host, name: StepName): Promise<StepState>
   return (await ask(host, stepStateScript, [folder, unit], 'looking at a step')).step
 }
 
+/** Also returns another step that runs on the node while this one does not. Changes nothing. */
+export async function lookAtStepAndOthers(
+  host: Host,
+  name: StepName,
+): Promise<{ readonly step: StepState; readonly other?: RunningStep | undefined }> {
+  const { base, folder, unit } = stepPaths(name)
+  const { step, rest } = await ask(host, stepStateScript, [folder, unit, base], 'looking at a step')
+  if (step.state === 'running' || rest === 'other=none\n') return { step }
+  return { step, other: await otherRunningStep(host, name) }
+}
+
 /**
  * Tries everything that starting and following a step needs and that changes nothing.
  * @throws ScriptFailed or StrangeAnswer, saying what would fail
@@ -90,7 +101,7 @@ export async function removeStep(host: Host, name: StepName): Promise<void> {
 }
 
 /** Finds another step that the node runs, of any run. Changes nothing. */
-export async function otherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
+async function otherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
   const { base, unit } = stepPaths(name)
   return await answered(host, otherRunningStepScript, [base, unit], 'asking for a step at work', readRunningStep)
 }

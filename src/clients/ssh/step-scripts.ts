@@ -94,12 +94,14 @@ base=$1 unit=$2
 ${asking}
 otherAtWork`
 
-/** $1 folder, $2 unit. */
+/** $1 folder, $2 unit, $3 base. With a base, it ends with `other=none` if certainly no other step is running. */
 export const stepStateScript = `
 set -u
-folder=$1 unit=$2
+folder=$1 unit=$2 base=\${3:-}
 ${looking}
-look`
+${asking}
+look || exit
+if [ -n "$base" ] && busy=$(otherAtWork 2>/dev/null) && [ -z "$busy" ]; then echo other=none; fi`
 
 /**
  * What systemd runs: $1 folder, $2 token. `started` is written before the script runs, `exit` after

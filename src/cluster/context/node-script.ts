@@ -4,7 +4,7 @@ import { because } from '../../base/errors.ts'
 import { sayRoughly } from '../../cli/progress/durations.ts'
 import { describeRunningStep, Fenced, ScriptFailed, StepBusy } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
-import { type EndedStep, followStep, lookAtStep, otherRunningStep, startStep } from '../../clients/ssh/node-step.ts'
+import { type EndedStep, followStep, lookAtStep, lookAtStepAndOthers, startStep } from '../../clients/ssh/node-step.ts'
 import { escapeName, nodeBase, partOfTry, type StepName } from '../../clients/ssh/step-name.ts'
 import type { RunningStep, StepState } from '../../clients/ssh/step-state.ts'
 import { InDoubt, StillRunning } from '../../engine/errors.ts'
@@ -33,9 +33,7 @@ export async function lookAtScript(
 ): Promise<StepState | ({ readonly state: 'unclear' } & Exclude<Look, string>)> {
   const host = await world.hosts.host(node)
   const name = stepNameOf(world, node, context)
-  const step = await lookAtStep(host, name)
-  if (step.state === 'running') return step
-  const other = await otherRunningStep(host, name)
+  const { step, other } = await lookAtStepAndOthers(host, name)
   return other ? { state: 'unclear', ...beside(node, name, other) } : step
 }
 

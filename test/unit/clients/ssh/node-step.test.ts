@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { Fenced, ScriptFailed, StepBusy } from '../../../../src/clients/ssh/errors.ts'
 import type { Host, Hosts } from '../../../../src/clients/ssh/host.ts'
-import { followStep, lookAtStep, otherRunningStep, startStep } from '../../../../src/clients/ssh/node-step.ts'
+import { followStep, lookAtStep, lookAtStepAndOthers, startStep } from '../../../../src/clients/ssh/node-step.ts'
 import { quote } from '../../../../src/clients/ssh/quote.ts'
 import { stepPaths } from '../../../../src/clients/ssh/step-name.ts'
 import { hangLimitMs } from '../../../utils/hang-limit.ts'
@@ -15,6 +15,9 @@ import { makeKey, temporaryFolder } from './keys.ts'
 import { reach } from './reach.ts'
 import { type RealSshd, realSshd, whyNoSshd } from './real-sshd.ts'
 import { simulatedSystemd } from './simulated-systemd.ts'
+
+const otherRunningStep = async (...args: Parameters<typeof lookAtStepAndOthers>) =>
+  (await lookAtStepAndOthers(...args)).other
 
 describe('a step on a node, simulated systemd', unless(whyNoSshd), () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>

@@ -1,0 +1,20 @@
+// ssh2 writes each packet by itself, and a short script takes six. System calls are most of an upgrade's processor time.
+import type { Socket } from 'node:net'
+
+/** Makes the socket send all that is written in one turn of the event loop, promises included, in one system call. */
+export function coalesceWrites(socket: Socket): Socket {
+  const [write, destroy] = [socket.write.bind(socket), socket.destroy.bind(socket)]
+  const flush = () => socket.uncork()
+  socket.write = ((...args: Parameters<typeof write>) => {
+    if (socket.writableCorked === 0) {
+      socket.cork()
+      queueMicrotask(() => process.nextTick(flush))
+    }
+    return write(...args)
+  }) as Socket['write']
+  socket.destroy = error => {
+    flush()
+    return destroy(error)
+  }
+  return socket
+}
