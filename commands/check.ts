@@ -1,4 +1,4 @@
-// `dcosctl check`: is the cluster healthy?
+// `dcosctl check`: checks the health of the cluster.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../src/cli/argument.ts'
 import { BaseCommand, exitList } from '../src/cli/base-command.ts'

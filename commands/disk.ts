@@ -1,4 +1,4 @@
-// `dcosctl disk`: what fills the disks of the nodes, and how to free them.
+// `dcosctl disk`: shows the disk usage of the nodes, and deletes unused files.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../src/cli/argument.ts'
 import { BaseCommand } from '../src/cli/base-command.ts'

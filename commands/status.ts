@@ -1,4 +1,4 @@
-// `dcosctl status`: the cluster on one page.
+// `dcosctl status`: shows a one-page overview of the cluster.
 import { Flags } from '@oclif/core'
 import { BaseCommand } from '../src/cli/base-command.ts'
 
@@ -53,7 +53,7 @@ export default class Status extends BaseCommand {
         return status
       }
       const { statusWithProgress } = await import('../src/health/show-status.ts')
-      // Programs and cron want nothing beside the answer.
+      // Skip the progress display for JSON and HTML output, which scripts and cron use.
       const isRead = flags.html === undefined && !this.jsonEnabled()
       const status = await (isRead ? statusWithProgress : statusOfCluster)(world)
       if (flags.html === undefined) {

@@ -1,4 +1,4 @@
-// `dcosctl support`: what a colleague needs to help, in one archive.
+// `dcosctl support`: collects versions, check results and logs in one support archive.
 import { Flags } from '@oclif/core'
 import { BaseCommand } from '../src/cli/base-command.ts'
 

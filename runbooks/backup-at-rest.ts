@@ -11,7 +11,7 @@ import { type BackupOptions, backUp } from './backup.ts'
 
 export interface FactsAtRest {
   readonly cluster: { readonly name: string; readonly id: string }
-  /** First the one that would win an election, last those that can't be read. */
+  /** The members, starting with the one that would win an election. Unreadable ones come last. */
   readonly members: readonly MemberOnDisk[]
   readonly isEnsemble?: boolean
 }

@@ -61,7 +61,10 @@ export function backupStopped(facts: FactsOfMasters, options: StoppedOptions): D
   }
 }
 
-/** Read the stopped master's copy; no other master has one. */
+/**
+ * Switches the object to the copy made while its service was stopped. Only that master has the copy, so there is no
+ * fallback source.
+ */
 function asStopped(object: PlannedObject): PlannedObject {
   const { name, from } = object
   if (object.what === 'zookeeper-files') return { name, from, what: 'zookeeper-files-stopped' }

@@ -18,30 +18,30 @@ import { gate, stage, stages, step } from '../src/plan/words.ts'
 import { storeWritable, zookeeperQuorum } from './gates.ts'
 
 export interface BackupOptions {
-  /** For people: `s3://bucket/prefix` or a path. */
+  /** The store's location for display: `s3://bucket/prefix` or a path. */
   readonly store: string
   readonly encryption: 'none' | readonly string[]
-  /** Not before a change: that waits for a backup with everything. */
+  /** Allows a backup with missing parts. Never set before a change, which needs a complete backup. */
   readonly mayLack?: true
   readonly purpose?: BackupPurpose
 }
 
 export interface RunningOptions extends BackupOptions {
   readonly way: RunningWay
-  /** Whether ZooKeeper's members had the same data. */
+  /** The result of comparing the data of ZooKeeper's members. */
   readonly compared?: MemberComparison
 }
 
 export interface BackupFacts extends Pick<Facts, 'cluster' | 'masters' | 'holds'> {
-  /** Services without a leader, even after a wait. What only the leader knows is left out. */
+  /** Services that still have no leader after waiting. Data that only the leader has is left out. */
   readonly leaderless?: readonly Leaderless[]
-  /** Those among them that may have a leader, but refuse us. */
+  /** The `leaderless` services that may have a leader, but require a login. */
   readonly behindLogin?: readonly Leaderless[]
 }
 
 type Leaderless = 'mesos' | 'marathon' | 'metronome'
 
-/** Ways that stop nothing. */
+/** The backup methods that don't stop any service. */
 type RunningWay = Exclude<BackupWay, 'stopped'>
 
 export function backup(
@@ -76,7 +76,7 @@ export function backupOfEnsemble(
 
 interface Running extends Pick<EnsembleFacts, 'cluster' | 'unavailable'> {
   readonly serving: readonly NodeName[]
-  /** Notes about what is left out. */
+  /** Plan notes about the parts that the backup leaves out. */
   readonly lacking: readonly string[]
 }
 
@@ -156,16 +156,16 @@ function withoutLeader(
   }))
 }
 
-/** Without them, nobody may know which machines the backup is for. */
+/** Returns the cluster file and known_hosts, which record which machines the backup is for. */
 const ofControlHost = (purpose: BackupPurpose | undefined): readonly PlannedObject[] => [
   { name: 'control/dcosctl.yaml', what: 'cluster-file', from: 'control-host', ...(purpose && { purpose }) },
   { name: 'control/known_hosts', what: 'known-hosts', from: 'control-host' },
 ]
 
-/** Changes need a backup that is younger than this. */
+/** A change to the cluster requires a backup younger than this. */
 const maxBackupAgeSeconds = 3600
 
-/** For all runbooks that need a backup. */
+/** Returns the steps and gates that take and verify a backup. Shared by all runbooks that need one. */
 export const backUp = (
   { store, encryption, way, objects, absent, mayLack, purpose }: BackupOptions & Contents & { readonly way: BackupWay },
   patience: TimeLimit,
@@ -204,7 +204,7 @@ export const zookeeperObject = (way: RunningWay, from: Sources): PlannedObject =
 
 type Sources = Omit<PlannedObject, 'name' | 'what'>
 
-/** The others serve as a fallback, the leader last. */
+/** Picks the master to copy from. The other masters are fallbacks, with the leader last. */
 function notTheLeader(ranked: readonly MasterFacts[], of: Leads): Sources | undefined {
   const leads = (master: MasterFacts) => Number(master.leads.includes(of))
   const [from, ...orElse] = ranked.toSorted((a, b) => leads(a) - leads(b)).map(({ name }) => name)
@@ -212,7 +212,10 @@ function notTheLeader(ranked: readonly MasterFacts[], of: Leads): Sources | unde
   return orElse.length > 0 ? { from, orElse } : { from }
 }
 
-/** Copies from a follower and a standby. Leaders only answer what they alone know. */
+/**
+ * Returns the objects to back up. Files come from a follower and a standby; leaders are only asked for data that nobody
+ * else has.
+ */
 export function backupObjects(
   { masters, holds, leaderless = [] }: Omit<BackupFacts, 'cluster'>,
   way: RunningWay,

@@ -7,9 +7,9 @@ import { releaseNotes } from './release-notes.ts'
 
 export interface PrepareOptions extends Pick<DcosPlan, 'cluster' | 'accepted'> {
   readonly bundle: Omit<ActionOf<'generate-bundle'>, 'do'>
-  /** The name in genconf for the configuration that runs now. */
+  /** The name under which the current configuration is saved in genconf. */
   readonly keepAs: string
-  /** Names of settings. Their values may be secrets. */
+  /** The names of the changed settings. Values are left out because they may be secrets. */
   readonly changed: readonly string[]
   readonly doubts: readonly string[]
 }
@@ -24,7 +24,7 @@ export function prepareBundle({ cluster, bundle, keepAs, changed, doubts, accept
     format: 1,
     runbook: 'prepare-upgrade',
     lock: 'changing',
-    // A corrected config.yaml needs a new plan, and nothing is down meanwhile.
+    // End instead of pausing: a corrected config.yaml needs a new plan, and nothing is down.
     onFailure: 'end',
     cluster,
     title:
@@ -67,7 +67,7 @@ export const serveToNewNodes = ({ genconf, name }: BundlePlace): readonly Step<A
 export const finishBundle = (cluster: DcosPlan['cluster'], bundle: BundlePlace, version: string): DcosPlan => ({
   format: 1,
   runbook: 'finish-upgrade',
-  // The upgrade may be paused because an agent has to be replaced.
+  // Take only the reading lock: a paused upgrade may be waiting for an agent to be replaced.
   lock: 'reading',
   onFailure: 'end',
   cluster,

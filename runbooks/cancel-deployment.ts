@@ -1,4 +1,4 @@
-// Ends a deployment of Marathon that does not end by itself.
+// Rolls back or stops a stuck Marathon deployment.
 import { listSome } from '../src/base/text/list-some.ts'
 import type { ActionOf } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'

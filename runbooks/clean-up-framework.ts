@@ -1,4 +1,4 @@
-// Frees what one removed framework left behind: its volumes, its reservations and its znodes. Pure.
+// Builds the plan that deletes a removed framework's volumes, reservations and znodes.
 
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { Acceptance, NodeName, TimeLimit } from '../src/plan/types.ts'
@@ -15,7 +15,7 @@ export interface FrameworkToCleanUp {
     readonly roles: readonly string[]
     readonly volumes: readonly { readonly id: string; readonly mib: number }[]
   }[]
-  /** Null: it keeps none, and no backup is needed. */
+  /** The framework's znodes, or null if it has none. Without znodes no backup is needed. */
   readonly znodes: {
     readonly path: string
     readonly upTo: string
@@ -50,7 +50,7 @@ export function cleanUpFramework(
         oneMesosLeader(masters, patience),
       ]),
       stage('backup', 'Take a backup', znodes ? backUp(znodes.backup, patience) : []),
-      // Mesos doesn't unreserve a disk with a volume on it.
+      // Destroy volumes first: Mesos doesn't unreserve a disk that has a volume on it.
       stage(
         'volumes',
         'Destroy its volumes',
@@ -73,7 +73,7 @@ export function cleanUpFramework(
           step(node, `Free its resources on ${node}`, { do: 'unreserve', framework, agent: id, roles }),
         ),
       ),
-      // Last: as long as they are there, a person can see what the framework was.
+      // Delete the znodes last: while they exist, an operator can still identify the framework.
       stage(
         'znodes',
         'Delete its znodes',

@@ -9,7 +9,7 @@ import { gate, notes, stage, stages, step } from '../src/plan/words.ts'
 import { deployBeside, type SideBySide } from './deploy-beside.ts'
 import { noDeployments } from './gates.ts'
 
-/** Compares what is wanted with what Marathon has. */
+/** An app or pod's desired definition, compared with the one in Marathon. */
 export interface ComparedApp {
   readonly kind: 'app' | 'pod'
   readonly id: string
@@ -18,12 +18,12 @@ export interface ComparedApp {
   readonly is: 'same' | 'missing' | 'differs' | 'surplus'
   /** Names of the fields that differ. */
   readonly fields: readonly string[]
-  /** Marathon's version when this was compared; null if it had none. */
+  /** The app's version in Marathon at the time of the comparison; null if it had none. */
   readonly version: string | null
-  /** Instances that Marathon should run, now and afterwards. */
+  /** The configured number of instances, before and after the deployment. */
   readonly instancesNow: number
   readonly instancesThen: number
-  /** What you have to provide before it can run. */
+  /** Prerequisites that the operator must provide before the app can run. */
   readonly needs: readonly string[]
 }
 
@@ -31,7 +31,7 @@ export interface GroupChange extends Omit<ActionOf<'put-group'>, 'do' | 'within'
   readonly isNew: boolean
 }
 
-/** Before and after the apps. Marathon creates all other groups by itself. */
+/** Group changes to apply before and after the apps. Marathon creates all other groups itself. */
 export interface GroupChanges {
   readonly before: readonly GroupChange[]
   readonly after: readonly GroupChange[]
@@ -43,18 +43,18 @@ export interface DeployAppsOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly runbook: string
   readonly title: string
-  /** For people: `the backup`. */
+  /** The source of the definitions, as shown in messages, such as `the backup`. */
   readonly origin: string
   readonly sourceOf: (id: string) => DefinitionSource
-  /** Whether Marathon goes back to what ran before if a deployment takes too long. */
+  /** True if Marathon should roll back a deployment that takes too long. */
   readonly rollBack?: boolean
-  /** For apps whose new version first runs beside the old one. */
+  /** Settings, by app id, for apps whose new version first runs beside the old one. */
   readonly beside?: ReadonlyMap<string, SideBySide>
   readonly how: RestoreMode
   readonly accepted: readonly Acceptance[]
-  /** For gates; `agent.within` also limits each deployment. */
+  /** Timeouts for the gates. `agent.within` also limits each deployment. */
   readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
-  /** What the planner noticed beside the comparison. */
+  /** Extra notes from the planner, shown after the comparison. */
   readonly remarks: readonly string[]
 }
 
@@ -62,7 +62,7 @@ export function deployApps(all: readonly ComparedApp[], options: DeployAppsOptio
   const { cluster, runbook, title, origin, sourceOf, beside, how, patience } = options
   const goesBack = options.rollBack ? ({ rollBack: true } as const) : {}
   const { before = [], after = [], removed: emptied = [] } = options.groups ?? {}
-  // An app can depend on another one through a third that stays as it is.
+  // Sort against all apps, because a dependency can lead through an app that doesn't change.
   const put = dependenciesFirst(
     all.filter(app => isPut(app, how)),
     all,
@@ -176,7 +176,7 @@ const isRemoved = ({ is }: ComparedApp, how: DeployAppsOptions['how']): boolean 
 const idsOf = (apps: readonly ComparedApp[], kind: ComparedApp['kind']): readonly string[] =>
   apps.filter(app => app.kind === kind).map(({ id }) => id)
 
-/** `/shop/web` becomes `shop/web`: the stage adds the slash. */
+/** Turns the app id `/shop/web` into the part id `shop/web`. The stage adds the slash back. */
 const partOf = (id: string): string => id.slice(1)
 
 function preview(all: readonly ComparedApp[], how: DeployAppsOptions['how'], origin: string): readonly string[] {

@@ -1,16 +1,16 @@
-// Replaces an app without interruption, by a second app that Marathon-LB serves beside it.
+// Replaces an app without downtime, by running a second app behind Marathon-LB.
 import type { DefinitionSource } from '../src/plan/actions.ts'
 import type { Check } from '../src/plan/checks.ts'
 import type { Gate, TimeLimit } from '../src/plan/types.ts'
 import { gate, step } from '../src/plan/words.ts'
 
-/** The app that runs the new version until `id` itself does. */
+/** Returns the id of the temporary app that runs the new version until app `id` is updated. */
 export const besideId = (id: string): string => `${id}-next`
 
 export interface SideBySide {
-  /** How many instances of the new version run before the operator decides; undefined: nobody is asked. */
+  /** The number of canary instances to run before the operator decides; undefined for no canary. */
   readonly canary: number | undefined
-  /** Apps that are a Marathon-LB. */
+  /** The ids of the Marathon-LB apps. */
   readonly balancers: readonly string[]
 }
 
@@ -90,7 +90,7 @@ export const trafficOf = (
   balancers: readonly string[],
 ): Check => ({ ask: 'gets-traffic', app, instances, drained, balancers })
 
-/** Asked once: only the operator can answer. */
+/** Returns the gate that waits for the operator's decision. It is checked only once, without polling. */
 const decision = (id: string, app: string, instances: number, of: number): Gate<Check> =>
   gate(
     id,

@@ -1,4 +1,4 @@
-// Drains agents one at a time, and activates them again. Pure.
+// Builds the plans that drain agents one at a time and activate them again.
 
 import type { Action } from '../src/plan/actions.ts'
 import type { AppBaseline, Check } from '../src/plan/checks.ts'
@@ -20,17 +20,17 @@ export interface DrainOptions extends Options {
     readonly name: NodeName
     readonly address: string
     readonly id: string
-    /** Those that have to run elsewhere before the next agent is drained. */
+    /** The apps that must run elsewhere before the next agent is drained. */
     readonly apps: readonly AppBaseline[]
     readonly pods: readonly string[]
   }[]
-  /** Marathon's. */
+  /** Marathon's framework id. */
   readonly frameworkId: string | null
-  /** What ends, a line for each app. */
+  /** Descriptions of the tasks that will end, one line per app. */
   readonly ending: readonly string[]
-  /** Whether any other agent takes tasks. */
+  /** True if at least one other agent accepts tasks. */
   readonly hasOthers: boolean
-  /** Seconds; null: as long as each task wants. */
+  /** The grace period in seconds; null leaves each task its own. */
   readonly grace: number | null
   readonly reason: string | null
 }
@@ -59,7 +59,7 @@ export function drainAgents(options: DrainOptions): DcosPlan {
           patience.cluster,
         ),
       ]),
-      // Or the tasks of the first one would move to the next, and end again.
+      // Deactivate all agents first. Otherwise tasks could move to the next agent and be killed again.
       stage(
         'deactivate',
         'Keep new tasks away from all of them',
@@ -101,7 +101,7 @@ export function drainOne(
 }
 
 export interface ActivateOptions extends Options {
-  /** Agents whose hosts did not answer. */
+  /** The names of agents whose hosts did not answer over SSH. */
   readonly silent?: readonly string[]
   readonly agents: readonly { readonly name: NodeName; readonly id: string; readonly standing: AgentStanding }[]
 }

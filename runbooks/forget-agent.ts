@@ -10,7 +10,7 @@ export interface ForgetAgentOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly masters: readonly string[]
   readonly agent: Extract<Action, { do: 'mark-agent-gone' }>
-  /** Whether a new leader still waits for it. */
+  /** True if a new Mesos leader is still waiting for the agent to re-register. */
   readonly isAwaited: boolean
   readonly notes: readonly string[]
   readonly accepted: readonly Acceptance[]

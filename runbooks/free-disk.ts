@@ -1,4 +1,4 @@
-// Deletes what nobody uses any more from the disks of nodes. Pure.
+// Builds the plan that deletes unused files from the nodes' disks.
 import { type Deletable, type DeletableKind, type DiskLimits, deletableKinds } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName } from '../src/plan/types.ts'
@@ -12,7 +12,7 @@ export interface FreeDiskOptions {
     readonly address: string
     readonly deletable: ReadonlyMap<DeletableKind, readonly Deletable[]>
   }[]
-  /** Its full disk may have stopped it. */
+  /** True if ZooKeeper may be down, for example because its disk is full. */
   readonly mayLackZookeeper?: boolean
   readonly notes: readonly string[]
 }

@@ -22,17 +22,17 @@ export const zookeeperQuorum = (masters: Masters, patience: TimeLimit, unreached
 export const oneMesosLeader = (masters: Masters, patience: TimeLimit): Asked =>
   gate('one-mesos-leader', 'Mesos: one master leads', { ask: 'one-mesos-leader', masters }, patience)
 
-/** `title` says whose logs are checked. */
+/** Checks that the masters have recovered their registrar logs. `title` should name those masters. */
 export const registrarRecovered = (title: string, masters: Masters, patience: TimeLimit): Asked =>
   gate('registrar-recovered', title, { ask: 'registrar-recovered', masters }, patience)
 
-/** A leader that can't write to its registry exits. */
+/** Checks that Mesos can write to its registry, because a leader exits if a write fails. */
 export const mesosCanSave = (masters: Masters, patience: TimeLimit): readonly Asked[] => [
   oneMesosLeader(masters, patience),
   registrarRecovered('Mesos: registrar logs recovered', masters, patience),
 ]
 
-/** `agents`: the names of those that have to be active, or all. */
+/** Checks Mesos' masters and agents. `agents` names the agents that must be active, or is `all-known`. */
 export const mesosIsWell = (
   masters: Masters,
   agents: readonly NodeName[] | 'all-known',
@@ -66,7 +66,7 @@ interface NotCompared {
   readonly unreachable?: Baseline['unreachable']
 }
 
-/** Compares with what the plan saw. */
+/** Checks that agents and apps are as healthy as they were when the plan was made. */
 export const asBefore = (
   agents: readonly RegisteredAgent[],
   { frameworkId, apps }: Facts['marathon'],
@@ -90,7 +90,10 @@ export const hostsReady = (masters: Masters, patience: TimeLimit): Asked =>
 export const storeWritable = (store: string, patience: TimeLimit): Asked =>
   gate('store-writable', `${store} is writable`, { ask: 'store-writable', store }, patience)
 
-/** `version`: of DC/OS, once the agent is back. `reinstalls`: whether /opt/mesosphere is replaced meanwhile. */
+/**
+ * Checks that an agent will keep its attributes and resources. `version` is its DC/OS version afterwards; `reinstalls`
+ * is true if /opt/mesosphere is replaced.
+ */
 export const attributesKept = (node: NodeName, version: string, reinstalls: boolean, patience: TimeLimit): Asked =>
   gate(
     'attributes-kept',

@@ -24,7 +24,7 @@ export interface Waits {
   readonly agent: TimeLimit
 }
 
-/** How many agents may be down at once, and how carefully that begins. */
+/** Limits for a rollout over agents: how many at once, canaries, soak time and allowed failures. */
 export interface AgentLimits {
   readonly atMost: number
   readonly canaries: number
@@ -32,17 +32,17 @@ export interface AgentLimits {
   readonly failures: number
 }
 
-/** What takes a node down and starts it again, and which version it has to run after that. */
+/** The step that takes a node down and starts it again, and the version expected afterwards. */
 export interface Work {
   step(node: NodeName): Step<Action>
   version(node: NodeName): string
-  /** Whether it replaces /opt/mesosphere. */
+  /** True if the step replaces /opt/mesosphere. */
   readonly reinstalls: boolean
-  /** Of a new configuration. */
+  /** The digest of the package ids to expect after a configuration change. */
   readonly packages?: string
 }
 
-/** The only master takes ZooKeeper down with it, and the lock that is kept there. */
+/** Returns the plan's lock mode. Stopping a single master also stops ZooKeeper, which holds the lock. */
 export const lockFor = (masters: readonly unknown[]): DcosPlan['lock'] =>
   masters.length === 1 ? 'changing-without-zookeeper' : 'changing'
 
@@ -57,7 +57,7 @@ export const clusterIsHealthy = (
   noDeployments(patience),
 ]
 
-/** `nodes`: those of the masters whose turn comes. `agents`: those that were active before. */
+/** Runs `work` on the masters in `nodes`, one at a time. `agents` are the agents that were active before. */
 export const mastersInTurn = (
   masters: readonly NodeName[],
   nodes: readonly NodeName[],
@@ -77,7 +77,7 @@ export const mastersInTurn = (
         registrarRecovered(`${node} has recovered its registrar log`, [node], patience.master),
         nodeIsHealthy(node, 'master', work, patience.master),
         oneMesosLeader(masters, patience.master),
-        // They have to register with each new leader.
+        // The agents have to re-register with each new leader.
         agentsRegistered(agents, patience.master),
       ]),
     ),
@@ -85,7 +85,7 @@ export const mastersInTurn = (
 
 export const agentsInTurn = (
   agents: readonly { readonly name: NodeName; readonly id: string }[],
-  /** As they are before anything is done. */
+  /** The state of the apps before the run changes anything. */
   apps: readonly AppBaseline[],
   work: Work,
   { atMost, canaries, soak, failures }: AgentLimits,
@@ -99,7 +99,7 @@ export const agentsInTurn = (
     agents.map(({ name: node, id }) =>
       lane(node, [
         attributesKept(node, work.version(node), work.reinstalls, patience.cluster),
-        // After the soak, this is what was learned from the canaries.
+        // After the soak, this gate shows whether the canaries made any app worse.
         gate(
           'apps-no-worse',
           'Apps are as healthy as before',
@@ -119,7 +119,10 @@ export const agentsInTurn = (
   )
 }
 
-/** Exit 0 of a script proves nothing: the upgrade script's own checks have been dead since 1.12. */
+/**
+ * Checks a node's version and health. The upgrade script's exit code 0 proves nothing: its own checks have not worked
+ * since DC/OS 1.12.
+ */
 export function nodeIsHealthy(
   node: NodeName,
   role: Role,

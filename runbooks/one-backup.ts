@@ -1,4 +1,4 @@
-// Signs or removes backups that somebody named, and keeps the reason.
+// Signs or removes backups that the operator names, and records the reason.
 
 import type { NamedBackup } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'

@@ -5,17 +5,17 @@ import { stage, stages, step } from '../src/plan/words.ts'
 
 export interface PruneOptions {
   readonly cluster: { readonly name: string; readonly id: string }
-  /** For people: `s3://bucket/prefix` or a path. */
+  /** The store's location for display: `s3://bucket/prefix` or a path. */
   readonly store: string
   readonly rules: RetentionRules
-  /** Oldest first, so that an interrupted prune has deleted the oldest. */
+  /** The backups to delete, oldest first, so that an interrupted prune has deleted the oldest. */
   readonly remove: readonly { readonly backup: string; readonly because: string }[]
   readonly leftovers: readonly { readonly backup: string; readonly what: string }[]
-  /** Unfinished uploads outside of incomplete backups. */
+  /** The keys of unfinished uploads that don't belong to an incomplete backup. */
   readonly uploads: readonly string[]
-  /** Seconds. */
+  /** The age in seconds after which leftovers are deleted. */
   readonly leftoversAfter: number
-  /** What is not deleted, and why. */
+  /** Notes that explain which backups are kept, and why. */
   readonly notes: readonly string[]
 }
 

@@ -10,7 +10,7 @@ import { type SwapOptions, whileStopped } from './restore-zookeeper.ts'
 
 export interface RebuildOptions extends Omit<SwapOptions, 'masters'> {
   readonly node: string
-  /** The masters that it copies from. */
+  /** The masters that the rebuilt node copies its data from. */
   readonly others: readonly string[]
 }
 
@@ -51,7 +51,7 @@ export function rebuildMember(options: OfAnyKind & { readonly hasNoUnit: boolean
   })
 }
 
-/** What differs between DC/OS and an ensemble. */
+/** The parts of the plan that differ between DC/OS and a standalone ensemble. */
 interface OfKind {
   readonly runbook: string
   readonly word: 'master' | 'member'
@@ -93,7 +93,7 @@ function rebuild(options: OfAnyKind, { runbook, word, gates, steps }: OfKind): D
         ...steps,
       ]),
       stage('swap', `Stop ZooKeeper on ${node} and switch to the empty folder`, [
-        // The others must have everything that it wrote until it stopped.
+        // Check again after the stop: the others must have everything the node wrote until then.
         { ...stopped, parts: [othersInSync('swap/others-can-fill'), ...stopped.parts] },
       ]),
       stage('after', `Check that ${node} has the data of the others`, [

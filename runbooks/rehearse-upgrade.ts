@@ -1,4 +1,4 @@
-// Tries on every node what an upgrade does before it stops anything.
+// Rehearses an upgrade: runs its preparations on every node without stopping anything.
 import type { UpgradeScript } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, TimeLimit } from '../src/plan/types.ts'
@@ -17,7 +17,9 @@ export interface Rehearsal {
 
 const once: TimeLimit = { within: 0, every: 1, steady: 0 }
 
-/** Each node gets a second login, and sshd on a jump host drops logins from 10 at a time on (MaxStartups). */
+/**
+ * Each node needs a second login, and a jump host's sshd starts dropping logins at 10 concurrent ones (MaxStartups).
+ */
 const maxNodesAtOnce = 8
 
 export function rehearseUpgrade({ cluster, masters, agents, script, store, notes }: Rehearsal): DcosPlan {

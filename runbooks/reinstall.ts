@@ -1,4 +1,4 @@
-// Installs DC/OS again on one master or agent. Pure.
+// Builds the plan that reinstalls DC/OS on one master or agent.
 
 import type { ActionOf, BackupSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
@@ -17,7 +17,7 @@ import {
 } from './gates.ts'
 import { nodeIsHealthy, type Waits } from './node-by-node.ts'
 
-/** Accepts a machine without role and cluster id. */
+/** The `--accept` value that allows a machine with no role and no cluster id. */
 export const emptyMachine = 'empty-machine'
 
 export interface ReinstallOptions {
@@ -26,7 +26,7 @@ export interface ReinstallOptions {
   readonly install: ActionOf<'install-node'>
   /** SHA-256 of the ids of the script's packages. They contain the configuration. */
   readonly packages: string
-  /** What does not come back, a line each. */
+  /** Descriptions of what the node loses in the reinstallation, one line each. */
   readonly losses: readonly string[]
   readonly notes: readonly string[]
   readonly accepted: readonly Acceptance[]
@@ -34,9 +34,9 @@ export interface ReinstallOptions {
 }
 
 interface Master {
-  /** Where Exhibitor's files are, if it lacks them. */
+  /** The backup that has Exhibitor's TLS files, if the master lacks them. */
   readonly tls: BackupSource | undefined
-  /** Those that work now: others may be waiting for their own reinstallation. */
+  /** Only the agents that work now. Others may be waiting for their own reinstallation. */
   readonly agents: readonly RegisteredAgent[]
   readonly marathon: Facts['marathon']
 }
@@ -94,11 +94,11 @@ export function reinstallMaster(options: ReinstallOptions, { tls, agents, marath
 }
 
 interface Agent {
-  /** If it still runs, and Mesos can drain it. */
+  /** Drain options, if the agent still runs and Mesos can drain it. */
   readonly drain: DrainOptions | undefined
-  /** Its id, if it takes tasks now. */
+  /** The agent's id, if it currently accepts tasks. */
   readonly activeAs: string | undefined
-  /** Ids of this host that are no longer on its disk. */
+  /** Earlier agent ids of this host that are no longer on its disk. */
   readonly oldIds: readonly string[]
 }
 
@@ -119,7 +119,7 @@ export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, old
             ),
           ]
         : []),
-      // It goes down with its tasks, so no other agent may be down.
+      // Without a drain the agent goes down with its tasks, so no other agent may be down.
       ...(activeAs && !drain ? [agentsRegistered('all-known', patience.cluster)] : []),
       ...(activeAs
         ? [
@@ -134,7 +134,7 @@ export function reinstallAgent(options: ReinstallOptions, { drain, activeAs, old
     ]),
     stage('drain', `Move the tasks away from ${node}`, drain?.agents.flatMap(agent => drainOne(agent, drain)) ?? []),
     stage('install', 'Install DC/OS', [
-      // A resume begins behind this step. The gates of the drain can't pass once Mesos has lost the agent.
+      // A resumed run continues after this step. The drain's gates can't pass once Mesos has lost the agent.
       ...(drain?.agents ?? []).map(({ id }) =>
         step('deactivate', `Keep new tasks away from ${node}`, { do: 'deactivate-agent', node, id }),
       ),

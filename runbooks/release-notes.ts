@@ -1,7 +1,7 @@
-// What the release notes of DC/OS 1.11 to 2.2 ask of you, by version.
+// Actions that the release notes of DC/OS 1.11 to 2.2 require from operators, by version.
 import { compareNames } from '../src/plan/facts/ranks.ts'
 
-/** Came with the first of these releases, and is over `before` the other one. */
+/** The releases that a note applies to: from `first` up to, but not including, `before`. */
 type Releases = readonly [first: string, before?: string]
 
 const notes: readonly { readonly releases: readonly Releases[]; readonly says: string }[] = [
@@ -61,7 +61,7 @@ const notes: readonly { readonly releases: readonly Releases[]; readonly says: s
   },
 ]
 
-/** What is new for a cluster that comes from an older release. */
+/** Returns the release notes that apply to an upgrade from version `from` to version `to`. */
 export const releaseNotes = (from: string, to: string): readonly string[] =>
   notes
     .filter(({ releases }) =>

@@ -1,4 +1,4 @@
-// Restarts one service that hangs. The cluster need not be healthy: what does not answer is of no use to it.
+// Restarts one hung service. The cluster need not be healthy, because the service is already unusable.
 import type { OneService } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, TimeLimit } from '../src/plan/types.ts'

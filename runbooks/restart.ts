@@ -1,4 +1,4 @@
-// Restarts the DC/OS services of nodes with the order, the checks and the limits of an upgrade. Pure.
+// Builds the plan that restarts DC/OS on nodes, with an upgrade's order, checks and limits.
 
 import type { Role } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
@@ -48,7 +48,7 @@ export function restart(options: RestartOptions): DcosPlan {
     version: node => versions.get(node) ?? '',
     reinstalls: false,
   })
-  // An agent may be restarted because it is not active.
+  // Don't require the chosen agents to be active: being inactive may be the reason for the restart.
   const activeBefore = agents.every(({ standing }) => standing !== 'not active')
     ? 'all-known'
     : otherAgents.map(({ name }) => name)
@@ -86,7 +86,7 @@ export function restart(options: RestartOptions): DcosPlan {
         agentsInTurn(agents, marathon.apps, work('agent'), options.limits, patience),
       ]),
       stage('after', 'Compare with the cluster before the restart', [
-        // All of them have to find a new leader when masters restart.
+        // When masters restart, every agent has to find a new leader, so compare all agents.
         masters.length > 0
           ? asBefore([...agents, ...otherAgents], marathon, patience.cluster)
           : asBefore(agents, marathon, patience.cluster, { otherAgents }),

@@ -1,4 +1,4 @@
-// Restores all of a ZooKeeper ensemble, on every member or on none. They may be other machines than the backup's.
+// Restores a whole ZooKeeper ensemble, on every member or on none. The members may differ from those in the backup.
 import type { Action } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { NodeName, Step } from '../src/plan/types.ts'

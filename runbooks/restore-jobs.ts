@@ -7,18 +7,18 @@ import { dependenciesFirst } from '../src/plan/facts/dependencies.ts'
 import type { Acceptance, RestoreMode } from '../src/plan/types.ts'
 import { notes, stage, stages, step } from '../src/plan/words.ts'
 
-/** Compares the backup with Metronome. */
+/** A job in the backup, compared with the same job in Metronome. */
 export interface ComparedJob {
   readonly id: string
   /** `missing`: only the backup has it; `surplus`: only Metronome has it. */
   readonly is: 'same' | 'missing' | 'differs' | 'surplus'
   /** Names of the fields and schedules that differ. */
   readonly fields: readonly string[]
-  /** Digests of its current parts. */
+  /** Digests of the job's current parts in Metronome. */
   readonly was: readonly string[]
-  /** Ids of its enabled schedules in the backup. */
+  /** The ids of the job's enabled schedules in the backup. */
   readonly runsBy: readonly string[]
-  /** Ids of jobs without which Metronome refuses it, and which it keeps from being deleted. */
+  /** The ids of jobs that this job depends on. Metronome requires them to exist, and refuses to delete them. */
   readonly dependsOn: readonly string[]
 }
 

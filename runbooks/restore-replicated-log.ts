@@ -36,7 +36,7 @@ export function restoreReplicatedLogs(options: RestoreLogsOptions): DcosPlan {
   }
 }
 
-/** `others`: the masters that it copies from. */
+/** Returns the plan that empties one master's replicated logs, so that it copies them from `others`. */
 export function emptyReplicatedLogs(options: RestoreLogsOptions & { readonly others: readonly string[] }): DcosPlan {
   const { cluster, masters, patience, lay, others } = options
   const [node = ''] = masters

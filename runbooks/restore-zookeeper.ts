@@ -38,7 +38,7 @@ export function restoreZookeeper(options: RestoreZookeeperOptions): DcosPlan {
           patience.cluster,
         ),
       ]),
-      // What may fail or take long (store, network, full disk) comes first, while ZooKeeper runs.
+      // Do everything slow or likely to fail (store, network, full disk) first, while ZooKeeper still runs.
       stage('lay', 'Copy the restored data to every master', [
         step('image', 'Copy the same data to every master', lay),
       ]),
@@ -49,7 +49,7 @@ export function restoreZookeeper(options: RestoreZookeeperOptions): DcosPlan {
         allServing(masters, patience.master),
         zookeeperQuorum(masters, patience.master),
         servesRestoredData(options),
-        // Masters and agents find each other again once their sessions have ended.
+        // Mesos masters and agents reconnect once their old ZooKeeper sessions have expired.
         ...mesosIsWell(masters, 'all-known', patience.master),
         gate('marathon-answers', 'Marathon answers', { ask: 'marathon-answers' }, patience.master),
       ]),
@@ -77,7 +77,7 @@ export const servesRestoredData = ({ masters, lay, sample, patience }: OfAnyKind
     patience.cluster,
   )
 
-/** All masters start with the new data, or all with the old. */
+/** Stops the service, swaps its data and starts it again. Either all masters get the new data or none does. */
 export const whileStopped = (
   what: ReplacedData,
   says: string,

@@ -1,4 +1,4 @@
-// Returns an app to the version that ran before an unfinished deployment beside it.
+// Rolls an app back to the version that ran before an unfinished blue-green or canary deployment.
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
 import type { TimeLimit } from '../src/plan/types.ts'
 import { gate, stage, stages, step } from '../src/plan/words.ts'
@@ -7,10 +7,10 @@ import { besideId, trafficOf } from './deploy-beside.ts'
 export interface RollBackOptions {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly app: string
-  /** The one to return to, and how many instances it had. */
+  /** The version to return to, and how many instances it had. */
   readonly version: string
   readonly instances: number
-  /** Whether all traffic may be on the new version, which then must not go at once. */
+  /** True if the new version may be serving all traffic, so it must not be removed all at once. */
   readonly hasTraffic: boolean
   readonly balancers: readonly string[]
   readonly patience: TimeLimit

@@ -1,4 +1,4 @@
-// Says what you need to know before you approve an upgrade or a restart.
+// Builds the notes that the operator reads before approving an upgrade or a restart.
 
 import { listSome } from '../src/base/text/list-some.ts'
 import type { UpgradeScript } from '../src/plan/actions.ts'
@@ -51,13 +51,13 @@ const notesOfReboots = (masters: readonly MasterFacts[]): readonly string[] =>
     ),
   )
 
-/** Mesos remembers that an agent is drained while that restarts. */
+/** Returns a note that deactivated agents stay that way: Mesos remembers a drain across an agent's restart. */
 export function noteOfDeactivated(agents: readonly AgentFacts[], what: 'upgraded' | 'restarted'): readonly string[] {
   const said = sayDeactivated(agents)
   return said === '' ? [] : [`Also ${what}, and left as it is: ${said}.`]
 }
 
-/** In which order masters go down, and what that does to the cluster. */
+/** Returns notes on the order in which masters go down, and the effect on the cluster. */
 export function notesOfOrder(
   masters: readonly Ranked[],
   isOnlyMaster: boolean,

@@ -1,4 +1,4 @@
-// Upgrades one package, such as Kafka: a backup, its new scheduler, then its own plan. Pure.
+// Upgrades one package, such as Kafka: takes a backup, deploys the new scheduler, waits for its rollout.
 
 import type { PackageSource } from '../src/plan/actions.ts'
 import type { DcosPlan } from '../src/plan/dcos-plan.ts'
@@ -15,7 +15,7 @@ export interface PackageUpgrade {
   readonly was: string | null
   readonly source: PackageSource
   readonly changes: readonly string[]
-  /** Fields that were changed in Marathon, and not through options. Undefined: unknown. */
+  /** Fields that were changed directly in Marathon instead of through options; undefined if unknown. */
   readonly lost: readonly string[] | undefined
   /** Options that the new version does not have. */
   readonly ignored: readonly string[]
@@ -25,7 +25,7 @@ export interface PackageUpgrade {
   readonly accepted: readonly Acceptance[]
   readonly backup: Parameters<typeof backUp>[0]
   readonly patience: { readonly cluster: TimeLimit; readonly agent: TimeLimit }
-  /** Seconds for the service's own plan. */
+  /** The timeout in seconds for the service's own deployment plan. */
   readonly timeout: number
 }
 
@@ -68,7 +68,7 @@ export function upgradePackage(facts: FactsOfMasters, upgrade: PackageUpgrade): 
         healthy(patience.cluster),
       ]),
       stage('backup', 'Take a backup', backUp(upgrade.backup, patience.cluster)),
-      // Never rolled back by itself: the new version may have converted its data already.
+      // Never roll back automatically: the new version may already have converted its data.
       stage('package', `Upgrade ${id}`, [
         step('deploy', `Deploy ${name} ${version}`, {
           do: 'put-app',

@@ -24,14 +24,14 @@ import { notesOfConfiguration, notesOfUpgrade, titleOfUpgrade } from './upgrade-
 export interface UpgradeOptions {
   readonly script: UpgradeScript
   readonly backup: BackupOptions & Contents & { readonly way: 'files' }
-  /** The names of the other stores. */
+  /** The names of the other stores that backups are copied to. */
   readonly copies?: readonly string[]
   readonly agents: AgentLimits
   readonly patience: Waits
   readonly accepted: readonly Acceptance[]
-  /** Agents that Mesos has lost. */
+  /** Agents that Mesos lists as unreachable. */
   readonly unreachable?: Baseline['unreachable']
-  /** If `upgrade prepare` generated the script. */
+  /** The bundle to serve afterwards, if `upgrade prepare` generated the script. */
   readonly bundle?: BundlePlace
 }
 
@@ -87,7 +87,7 @@ export function upgrade(facts: Facts, options: UpgradeOptions): DcosPlan {
         ),
       ]),
 
-      // Files of ZooKeeper and Mesos fit only the version that wrote them, and the agents can take days.
+      // Back up again: ZooKeeper and Mesos files only fit the version that wrote them, and the agents can take days.
       stage('backup-2', 'Back up the upgraded masters', isUpgrade ? backUpAgain(options) : []),
 
       stage('agents', `${verb} the agents, starting with a canary`, [

@@ -1,4 +1,4 @@
-// `dcosctl agent forget`: marks an agent gone that was replaced or reinstalled.
+// `dcosctl agent forget`: marks a replaced or reinstalled agent as gone in Mesos.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -1,4 +1,4 @@
-// `dcosctl apps diff`: what differs between files, the running cluster and backups.
+// `dcosctl apps diff`: compares app definitions in files, backups and the running cluster.
 import { Args, Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 

@@ -1,4 +1,4 @@
-// `dcosctl apps export`: one file for each app, ready for git.
+// `dcosctl apps export`: writes each app to its own file, ready for git.
 import { Args, Flags } from '@oclif/core'
 import { BaseCommand } from '../../src/cli/base-command.ts'
 

@@ -1,4 +1,4 @@
-// `dcosctl apps lint`: finds what will hurt in app definitions, before or after they run.
+// `dcosctl apps lint`: finds mistakes and risks in app definitions, in files or deployed.
 import { Args, Flags } from '@oclif/core'
 import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
 

@@ -1,4 +1,4 @@
-// `dcosctl backup diff`: what changed between two backups, or since one of them.
+// `dcosctl backup diff`: compares two backups, or a backup with the running cluster.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -63,7 +63,7 @@ ${exitList({
 
   #isQuiet = false
 
-  /** Wraps at 80 columns for mails. */
+  /** Wraps quiet output at 80 columns, because cron sends it by email. */
   protected override shown() {
     return { ...super.shown(), ...(this.#isQuiet ? { width: 80 } : {}) }
   }

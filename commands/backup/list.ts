@@ -1,4 +1,4 @@
-// `dcosctl backup list`: the backups in the store.
+// `dcosctl backup list`: lists the backups in the store.
 
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { storeFlag } from '../../src/cli/run-flags.ts'

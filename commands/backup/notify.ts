@@ -1,4 +1,4 @@
-// `dcosctl backup notify`: try the notifications before a night needs them.
+// `dcosctl backup notify`: sends a test notification to every configured recipient.
 import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
 
 export default class BackupNotify extends BaseCommand {

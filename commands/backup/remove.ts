@@ -1,4 +1,4 @@
-// `dcosctl backup remove`: removes one backup that a person names.
+// `dcosctl backup remove`: deletes one backup by name.
 
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'

@@ -1,4 +1,4 @@
-// `dcosctl backup show`: what a backup contains.
+// `dcosctl backup show`: shows the contents of a backup.
 
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -1,4 +1,4 @@
-// `dcosctl backup sign`: vouches for backups that have no trusted signature.
+// `dcosctl backup sign`: signs backups that have no trusted signature.
 
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'

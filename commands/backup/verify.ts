@@ -1,4 +1,4 @@
-// `dcosctl backup verify`: is a backup intact, and can a cluster be restored from it?
+// `dcosctl backup verify`: checks that a backup is intact and can be restored.
 
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
@@ -73,7 +73,7 @@ ${exitList({ CHECK_FAILED: 'the backup is damaged, or there is none' })}`
       if (!found) return verifyStores(world, args.backup, flags)
       const report = await verifyStores(world, found.backup, { ...flags, store: found.store })
       if (!found.isMainDown) return report
-      // A store that can't be verified is a failure, also if another one has the backup.
+      // An unavailable main store is a failure, even if another store has the backup.
       this.answer(report.text)
       if (report.ending) this.showFailure(report.ending)
       return verifyStores(world, args.backup, { ...flags, store: 'main' })

@@ -1,4 +1,4 @@
-// `dcosctl frameworks list`: frameworks, and what they left behind.
+// `dcosctl frameworks list`: lists frameworks and the leftovers of removed ones.
 import { BaseCommand } from '../../src/cli/base-command.ts'
 
 export default class FrameworksList extends BaseCommand {

@@ -1,4 +1,4 @@
-// `dcosctl inspect replicated-log`: what is in the replicated logs of a master, without a master.
+// `dcosctl inspect replicated-log`: shows the contents of Mesos replicated logs, offline.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand, exitList } from '../../src/cli/base-command.ts'

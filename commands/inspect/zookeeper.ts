@@ -1,4 +1,4 @@
-// `dcosctl inspect zookeeper`: what is in ZooKeeper's files, without a server.
+// `dcosctl inspect zookeeper`: shows the contents of ZooKeeper's data files, offline.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand, exitList } from '../../src/cli/base-command.ts'

@@ -1,4 +1,4 @@
-// `dcosctl node exec`: runs a command on many nodes side by side.
+// `dcosctl node exec`: runs a command on many nodes in parallel.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
@@ -44,7 +44,7 @@ The exit code is 0 if the command succeeded everywhere, else 200 plus the number
     const { toStderr } = await import('../../src/base/text/terminal.ts')
     if (command.length === 0)
       throw wrongUsage('There is no command to run.', 'put it after two dashes:  dcosctl node exec m1 -- uptime')
-    // 0 would mean no limit to the node.
+    // Use at least 1 second, because the node treats a timeout of 0 as no limit.
     const timeoutSeconds = Math.max(1, durationOf('timeout', flags.timeout))
     const order = { command, as: flags.sudo ? 'root' : 'login', timeoutSeconds } as const
     return withWorld(flags, async world => {

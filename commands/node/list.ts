@@ -1,4 +1,4 @@
-// `dcosctl node list`: every master and agent, and how it is.
+// `dcosctl node list`: lists every master and agent with its state.
 import { BaseCommand, exitList } from '../../src/cli/base-command.ts'
 
 export default class NodeList extends BaseCommand {

@@ -1,4 +1,4 @@
-// `dcosctl node logs`: the journal of a service on many nodes, merged by time.
+// `dcosctl node logs`: prints a service's journal from many nodes, merged by time.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'
@@ -53,7 +53,7 @@ export default class NodeLogs extends BaseCommand {
         {
           entries: fresh => {
             found += fresh.length
-            // One by one: all of them together may be longer than any text can be.
+            // Print entries one by one: joined, they could exceed the maximum string length.
             for (const entry of fresh) {
               if (flags.json) entries.push(entry)
               else this.answer(entryLines(entry))

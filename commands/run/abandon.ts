@@ -1,4 +1,4 @@
-// `dcosctl run abandon`: ends a run for good, after starting again what it had stopped.
+// `dcosctl run abandon`: restarts whatever a run had stopped, then ends the run permanently.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -1,4 +1,4 @@
-// `dcosctl run list`: the runs of this workstation, and the one that holds the lock.
+// `dcosctl run list`: lists the runs started on this host, and the run that holds the lock.
 
 import { BaseCommand } from '../../src/cli/base-command.ts'
 

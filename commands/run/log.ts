@@ -1,4 +1,4 @@
-// `dcosctl run log`: everything a run printed, from its journal.
+// `dcosctl run log`: prints the output of a run again, from its journal.
 
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -1,4 +1,4 @@
-// `dcosctl run report`: what a run did, as a page for a browser.
+// `dcosctl run report`: writes an HTML report of a run.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -1,4 +1,4 @@
-// `dcosctl run resolve`: a person says whether an unclear step was completed.
+// `dcosctl run resolve`: records the operator's answer to whether an unclear step completed.
 import { Flags } from '@oclif/core'
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

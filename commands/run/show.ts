@@ -1,4 +1,4 @@
-// `dcosctl run show`: how far a run has come, step by step.
+// `dcosctl run show`: shows the progress of a run, step by step.
 
 import { textArgument } from '../../src/cli/argument.ts'
 import { BaseCommand } from '../../src/cli/base-command.ts'

@@ -1,4 +1,4 @@
-// `dcosctl upgrade finish`: the last step of an upgrade, by itself.
+// `dcosctl upgrade finish`: runs only the last step of an upgrade, serving the new bundle.
 import { BaseCommand } from '../../src/cli/base-command.ts'
 import { planRunFlags } from '../../src/cli/run-flags.ts'
 

@@ -1,18 +1,18 @@
-// What a check has against a node, and how bad that is.
+// A problem that a check found on a node, and its severity.
 import type { Severity } from './severity.ts'
 
 interface Mild {
   readonly says: string
-  /** Milder than that of the check. */
+  /** Overrides the check's own severity with a milder one. */
   readonly severity: Severity
-  /** It is no complaint, but a question without an answer. */
+  /** True if the value could not be measured, so there may be no problem at all. */
   readonly isUnknown?: true
 }
 
-/** Undefined if nothing is wrong. */
+/** A description of the problem, or undefined if nothing is wrong. */
 export type Complaint = string | Mild | undefined
 
-/** For what a node could not tell: nobody knows then that it is healthy. */
+/** Returns a warning for a value that a node could not report, since the node may then be unhealthy. */
 export const notMeasured = (what: string): Mild => ({
   says: `can't tell ${what}`,
   severity: 'warning',

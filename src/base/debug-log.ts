@@ -1,18 +1,18 @@
-// The debug log: a line for each login, script and request. Nothing here may get a payload, a secret or a URL.
+// The debug log: a line for each login, script and request. Never pass it a payload, a secret or a URL.
 import { canRedraw, escapeControls, toStderr } from './text/terminal.ts'
 
 export interface LoggedOperation {
   readonly kind: 'login' | 'script' | 'http' | 'zk' | 'store' | 'run'
-  /** Or the store, or whom else it asks. */
+  /** The target of the operation: a node, the store or another service. */
   readonly node: string
   readonly purpose: string
 }
 
 type Sink = (line: string) => void
 
-/** In characters. Names and keys come from outside. */
+/** Lines are cut to this many characters, because names and keys come from outside. */
 const maxLineLength = 400
-/** Lines that wait in memory: for a run that has not begun, or for a terminal that is in use. */
+/** The limit on lines buffered in memory before a run starts or while the terminal is in use. */
 const maxWaitingLines = 2000
 
 let isShown = false
@@ -20,7 +20,7 @@ let file: Sink | undefined
 const beforeRun: string[] = []
 const screens: Sink[] = []
 
-/** @param startedAt of `performance.now()` */
+/** @param startedAt a value of `performance.now()` */
 export function logOperation({ kind, node, purpose }: LoggedOperation, startedAt: number, result: string): void {
   const ms = performance.now() - startedAt
   const duration = ms < 10_000 ? `${Math.round(ms)}ms` : `${Math.round(ms / 1000)}s`
@@ -31,7 +31,7 @@ export function logOperation({ kind, node, purpose }: LoggedOperation, startedAt
   if (isShown) show(line.slice('2026-01-01T'.length))
 }
 
-/** Logs the work when it has ended. */
+/** Runs `work`, then logs its duration and its result or error. */
 export async function logged<T>(
   operation: LoggedOperation,
   work: () => Promise<T>,
@@ -53,13 +53,13 @@ export function formatForLog(error: unknown): string {
   return `failed: ${'code' in error && /^E[A-Z_]{1,40}$/.test(String(error.code)) ? error.code : error.name}`
 }
 
-/** From now on, the lines also go to stderr. */
+/** Starts printing the debug log to stderr as well. */
 export function showDebugLog(): void {
   if (!isShown) process.stderr.on('error', () => {}) // A closed pipe must not end a run.
   isShown = true
 }
 
-/** Sends the lines so far and all later ones to `write`. Returns what ends that. */
+/** Sends the buffered lines and all later ones to `write`. Returns a function that stops recording. */
 export function recordDebugLog(write: Sink): () => void {
   for (const line of beforeRun.splice(0)) write(line)
   file = write
@@ -70,7 +70,10 @@ export function recordDebugLog(write: Sink): () => void {
 
 const show: Sink = line => (screens.at(-1) ?? toStderr)(line)
 
-/** For what draws on the terminal: it gets the lines, and prints them where they don't disturb. Returns what ends that. */
+/**
+ * Sends debug lines to `print` instead of stderr, so that they don't corrupt a progress display. Returns a function
+ * that undoes this.
+ */
 export function divertDebugLines(print: Sink): () => void {
   if (canRedraw(process.stderr)) screens.push(print)
   return () => {
@@ -78,7 +81,7 @@ export function divertDebugLines(print: Sink): () => void {
   }
 }
 
-/** Keeps the lines off the terminal until they are taken, or `release` prints them. */
+/** Buffers debug lines until `take` returns them or `release` prints them. */
 export function holdDebugLines(): { take(): string; release(): void } {
   const held: string[] = []
   const end = divertDebugLines(line => keepNewest(held, line))

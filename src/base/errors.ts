@@ -1,9 +1,9 @@
-// The one table of exit codes, and the error that carries them: what happened, what state things are in, what to type next.
+// The table of exit codes, and the error class that says what happened, what state things are in and what to do next.
 import { joinLines, withoutLineBreaks } from './line-breaks.ts'
 
 /**
- * Every ending has one of these names; `--help` of the command and runbooks/exit-codes.md print this table.
- * `was`: its name in 0.1.0, which programs written then still read in JSON.
+ * The error codes and their exit statuses. A command's `--help` and runbooks/exit-codes.md print this table. `was` is
+ * the code's name in 0.1.0, which older programs still read from the JSON output.
  */
 export const exitCodes = {
   BUG: { exit: 1, means: 'internal error' },
@@ -27,23 +27,23 @@ export const exitCodes = {
 
 export type Code = keyof typeof exitCodes
 
-/** As 0.1.0 called it. `DONE` is the end of a backup that succeeded. */
+/** Returns the name that the code had in 0.1.0. `DONE` means that a backup succeeded. */
 export function codeBefore(code: Code | 'DONE'): string {
   const row = code === 'DONE' ? undefined : exitCodes[code]
   return row && 'was' in row ? row.was : code
 }
 
-/** A list has a line for each of its texts. */
+/** One line of text, or an array with one item per line. */
 type Lines = string | readonly string[]
 
 const textOf = (lines: Lines): string => [lines].flat().map(withoutLineBreaks).join('\n')
 
 export interface Ending {
-  /** The thing, the value seen and the value wanted, in one or two sentences. */
+  /** One or two sentences that name the subject, the value found and the value expected. */
   readonly what: Lines
-  /** What state the cluster (or the store, or the file) is in now. */
+  /** The current state of the cluster, the store or the file. */
   readonly state?: Lines
-  /** What to type or do next, a line each. */
+  /** Suggested commands or actions, one per line. */
   readonly next?: readonly string[]
   readonly cause?: unknown
 }
@@ -69,8 +69,8 @@ export class DcosctlError extends Error {
 }
 
 /**
- * Something did not work, and why, so that it fits behind "because". Steps, checks and longer errors quote it; if it reaches the
- * top, dcosctl refuses. A bare `Error` is a mistake in our own code.
+ * An expected failure, with a message that reads well after "because". Steps, checks and longer errors quote the
+ * message; uncaught, it is reported as REFUSED. A bare `Error` is a bug in our own code.
  */
 export class Failed extends Error {
   override name = 'Failed'
@@ -81,12 +81,12 @@ const nothingChanged =
   (what: Lines, ...next: readonly string[]): DcosctlError =>
     new DcosctlError(code, { what, state: 'Nothing was changed.', next })
 
-/** Refused before anything began: what is in the way, and what to type next, a line each. */
+/** Creates a REFUSED error from the reason and any suggestions, for a command that has changed nothing. */
 export const refused = nothingChanged('REFUSED')
-/** Something on the command line or in a file of the operator is wrong. */
+/** Creates a USAGE error for a mistake on the command line or in one of the operator's files. */
 export const wrongUsage = nothingChanged('USAGE')
 
-/** Characters. Journals keep what a node says, and are read whole. */
+/** Messages are cut to this many characters, because journals store node output and are read whole. */
 const longest = 4000
 
 export const inShort = (text: string): string => (text.length > longest ? `${text.slice(0, longest)}…` : text)
@@ -99,27 +99,27 @@ export function because(thrown: unknown): string {
     at !== undefined && messages.length < 5;
     at = at instanceof Error ? at.cause : undefined
   ) {
-    // In one line: a node that says several must not write what looks like our advice.
+    // Join the lines, so that multi-line node output can't pose as our own advice.
     const message = joinLines((at instanceof Error ? at.message || at.name : String(at)).trim(), '; ')
     if (message && !messages.some(said => said.includes(message))) messages.push(message)
   }
   return inShort(messages.join(': '))
 }
 
-/** Whether it is an error of the operating system with one of these codes. */
+/** Returns true if `error` is a system error with one of these codes. */
 export const hasCode = (error: unknown, ...codes: readonly string[]): boolean =>
   typeof error === 'object' && error !== null && 'code' in error && codes.includes(String(error.code))
 
 const isNoSuchFile = (error: unknown): boolean => hasCode(error, 'ENOENT', 'ENOTDIR')
 
-/** What is asked for; undefined if it is not there, which `isMissing` knows by the error. */
+/** Returns the promise's result, or undefined if it rejects with an error that `isMissing` accepts. */
 export const ifThere = <T>(asked: Promise<T>, isMissing = isNoSuchFile): Promise<T | undefined> =>
   asked.catch((error: unknown) => {
     if (isMissing(error)) return undefined
     throw error
   })
 
-/** What to do first about anything thrown, if it or one of its causes says so. */
+/** Returns the first suggested fix from the error or one of its causes, if there is any. */
 export function remedyOf(thrown: unknown): string | undefined {
   if (!(thrown instanceof Error)) return undefined
   if (thrown instanceof DcosctlError && thrown.next[0] !== undefined) return thrown.next[0]

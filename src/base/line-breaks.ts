@@ -1,8 +1,11 @@
-// Keeps text in its line.
+// Removes line breaks from text.
 
-/** `\s*\n\s*` would do the same, and take minutes for a megabyte of blanks. */
+/**
+ * Replaces line breaks and the whitespace around them. A regex that looks for whitespace on both sides of the break
+ * would take minutes on a megabyte of spaces.
+ */
 export const joinLines = (text: string, between: string): string =>
   text.replaceAll(/\s+/g, blanks => (/[\r\n]/.test(blanks) ? between : blanks))
 
-/** What others say, such as the name of a cluster, must not begin a line that looks like ours. */
+/** Replaces line breaks with spaces, so that untrusted text such as a cluster name can't fake a line of our output. */
 export const withoutLineBreaks = (text: string): string => joinLines(text, ' ')

@@ -1,4 +1,4 @@
-// Where dcosctl keeps its own files on a node.
+// The directory in which dcosctl keeps its own files on a node.
 
 /** Only root can write there. */
 export const nodeBase = '/var/lib/dcosctl'

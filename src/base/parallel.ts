@@ -1,6 +1,6 @@
 // Works on many items in parallel. Results stay in order.
 
-/** The first rejection rejects the whole; what is under way then is left to end by itself. */
+/** Maps the items with limited concurrency. Rejects on the first error, without cancelling the remaining work. */
 export async function mapParallel<T, R>(
   items: readonly T[],
   atOnce: number,
@@ -15,5 +15,5 @@ export async function mapParallel<T, R>(
   return results
 }
 
-/** Connecting to a node costs a socket and a login. */
+/** Limits how many nodes are contacted at once, since each costs a socket and a login. */
 export const nodesAtOnce = 50

@@ -1,4 +1,4 @@
-// Ends the process although a store has not answered a call that nobody waits for any more.
+// Lets the process exit even if an abandoned call to a store never returns.
 
 const pending = { file: 0, network: 0 }
 
@@ -11,7 +11,7 @@ export async function trackCall<T>(kind: keyof typeof pending, call: () => Promi
   }
 }
 
-/** For the end of a command. Does nothing if the process ends by itself. */
+/** Call this at the end of a command. Does nothing if the process exits on its own. */
 export function exitDespitePendingCalls(): void {
   setInterval(() => {
     const isPrinted = process.stdout.writableLength + process.stderr.writableLength === 0

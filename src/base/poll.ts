@@ -1,7 +1,10 @@
-// Asks again and again until a cluster gives the wanted answer.
+// Polls until a cluster gives the expected answer.
 import { setTimeout as pause } from 'node:timers/promises'
 
-/** Asks once a second until the answer is well, for so many seconds; then gives the last one as it is. `waiting` hears each answer that is not. */
+/**
+ * Calls `ask` once a second until `isDone` accepts the answer or time runs out, then returns the last answer. `onRetry`
+ * gets each earlier answer.
+ */
 export async function pollUntil<T>(
   timeoutSeconds: number,
   ask: () => Promise<T>,

@@ -4,7 +4,7 @@ import type { z } from 'zod'
 
 export type Json = z.core.util.JSONType
 
-/** What `z.json()` accepts, a hundred times as fast: a cluster has thousands of definitions. */
+/** Accepts the same values as `z.json()`, but a hundred times faster: a cluster has thousands of definitions. */
 export function isJson(value: unknown): value is Json {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true
   if (typeof value === 'number') return Number.isFinite(value)
@@ -12,7 +12,10 @@ export function isJson(value: unknown): value is Json {
   return typeof value === 'object' && Object.values(value).every(isJson)
 }
 
-/** By the name of the field. Some have had several. `user-defined`: a map such as `env`, in which every entry counts. */
+/**
+ * Default values by field name; some fields have had several. `user-defined` marks a map such as `env`, in which every
+ * entry counts.
+ */
 export type Defaults = Readonly<Record<string, readonly Json[] | 'user-defined'>>
 
 /** Null, '', [] and {} mean the same as a missing field. */
@@ -22,7 +25,7 @@ const isEmpty = (value: Json | undefined): boolean =>
   value === '' ||
   (Array.isArray(value) ? value.length === 0 : typeof value === 'object' && Object.keys(value).length === 0)
 
-/** Neither null nor an array. */
+/** Returns true for objects other than null and arrays. */
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
@@ -43,7 +46,7 @@ export function sameJson(a: Json | undefined, b: Json | undefined, defaults: Def
   return a === b
 }
 
-/** Hex SHA-256, whatever the order of fields. */
+/** Returns the SHA-256 of the value in hex, independent of key order. */
 export const digestOf = (value: Json): string =>
   createHash('sha256')
     .update(JSON.stringify(inOrder(value)))

@@ -1,7 +1,7 @@
 // Wraps passwords, tokens and keys, so that they print as ***.
 import { inspect } from 'node:util'
 
-/** Strings, JSON and `console.log` show `***`. It has no enumerable property. */
+/** A value that prints as `***` in strings, JSON and `console.log`. It has no enumerable property. */
 export class Secret {
   readonly #value: string
 
@@ -9,7 +9,7 @@ export class Secret {
     this.#value = value
   }
 
-  /** Call it as late as possible, and never for a message. */
+  /** Returns the real value. Call this as late as possible, and never to build a message. */
   reveal(): string {
     return this.#value
   }

@@ -1,4 +1,4 @@
-// How bad a finding is, in the words of SARIF.
+// Severity levels of findings, named as in SARIF.
 
 const severities = ['note', 'warning', 'error'] as const
 export type Severity = (typeof severities)[number]
@@ -6,5 +6,5 @@ export type Severity = (typeof severities)[number]
 export const isAtLeast = (severity: Severity, least: Severity): boolean =>
   severities.indexOf(severity) >= severities.indexOf(least)
 
-/** For sorting: the worst first. */
+/** A sort comparator that puts the highest severity first. */
 export const worstFirst = (a: Severity, b: Severity): number => severities.indexOf(b) - severities.indexOf(a)

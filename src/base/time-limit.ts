@@ -1,6 +1,6 @@
 // Adds a time limit to a promise.
 
-/** Rejects with `late()` after so many milliseconds. A later result goes to `tooLate`. */
+/** Rejects with `createTimeoutError()` after `timeoutMs`. A result that arrives later goes to `onLateResult`. */
 export function withTimeLimit<T>(
   milliseconds: number,
   promise: Promise<T>,

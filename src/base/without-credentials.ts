@@ -1,5 +1,5 @@
-// Makes a URL fit for a message.
+// Removes secrets from a URL, so that it can appear in a message.
 
-/** Leaves out user and password, and the query, which may be a signature. Other text stays as it is. */
+/** Removes the user, the password and the query, which may hold a signature. Text that is not a URL is unchanged. */
 export const withoutCredentials = (url: string): string =>
   /^\w+:\/\//.test(url) ? url.replace(/\/\/[^/]*@/, '//').replace(/\?.*/s, '?…') : url

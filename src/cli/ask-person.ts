@@ -1,11 +1,11 @@
-// Asks a person on the terminal: on stderr, since stdout is the answer.
+// Prompts the user on the terminal. Uses stderr, because stdout is reserved for the command's result.
 
 import { createInterface } from 'node:readline/promises'
 import { holdDebugLines } from '../base/debug-log.ts'
 import { escapeControls } from '../base/text/terminal.ts'
 import { hideWaiting } from '../base/text/waiting.ts'
 
-/** The answer, trimmed; undefined after Ctrl-C or Ctrl-D. */
+/** Returns the trimmed answer, or undefined after Ctrl-C or Ctrl-D. */
 export async function askPerson(question: string): Promise<string | undefined> {
   const showWaiting = hideWaiting()
   const debugLines = holdDebugLines()

@@ -1,4 +1,4 @@
-// What all commands share: common flags, output, and how errors are shown.
+// The base class of all commands: common flags, output and error reporting.
 
 import { Command, Flags } from '@oclif/core'
 import { showDebugLog } from '../base/debug-log.ts'
@@ -9,7 +9,7 @@ import { hasColours } from './colours.ts'
 import { type Display, errorJson, errorText, exitCodeOf } from './failure.ts'
 import { commandBegins } from './kinds.ts'
 
-/** What to say about something that may have failed. */
+/** A command's result as text and as JSON, with the error if it failed. */
 export interface Report<Json> {
   readonly text: string
   readonly json: Json
@@ -22,7 +22,7 @@ export const exitList = (codes: Partial<Record<Code, string>>): string =>
     ...Object.entries(codes).map(([code, means]) => `${String(exitCodes[code as Code].exit).padEnd(3)}  ${means}`),
   ].join('\n')
 
-/** Words after `--` belong to another program. */
+/** Ignores arguments after `--`, which belong to another program. */
 function isVerbose(argv: readonly string[], { DCOSCTL_DEBUG: debug = '' }: NodeJS.ProcessEnv): boolean {
   const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
   return own.includes('--verbose') || !['', '0', 'false'].includes(debug)
@@ -45,7 +45,7 @@ export abstract class BaseCommand extends Command {
     await super.init()
     commandBegins(this.id)
     if (isVerbose(this.argv, process.env)) showDebugLog()
-    // Node's own words for a warning go to the terminal as they are.
+    // Replace Node's warning handler, which would print control characters unescaped.
     process.removeAllListeners('warning')
     process.on('warning', ({ name, message }) => toStderr(`${name}: ${message}\n`))
   }
@@ -62,7 +62,7 @@ export abstract class BaseCommand extends Command {
     if (text !== '' && !this.jsonEnabled()) toStdout(text.endsWith('\n') ? text : `${text}\n`)
   }
 
-  /** Says something beside the answer. */
+  /** Prints a line to stderr, separate from the command's result. */
   readonly tell = (text: string): void => toStderr(`${text}\n`)
 
   hasColours(): boolean {
@@ -77,13 +77,13 @@ export abstract class BaseCommand extends Command {
     }
   }
 
-  /** After a whole answer in which something failed: shows the error and sets the exit code. */
+  /** Shows the error and sets the exit code. Use it after printing a complete result that includes a failure. */
   showFailure(ending: DcosctlError): void {
     process.exitCode = ending.exitCode
     toStderr(errorText(ending, this.shown()))
   }
 
-  /** Returns the answer if the run finished; otherwise shows the error and sets the exit code. */
+  /** Prints the result, or shows the error and sets the exit code if there is one. Returns the JSON output. */
   report<Json extends object>({ text, json, ending }: Report<Json>): Json {
     if (!ending) this.answer(text)
     else this.showFailure(ending)
@@ -97,7 +97,7 @@ export abstract class BaseCommand extends Command {
     const error = mistyped(thrown, { id: this.ctor.id, flags, ids: this.config.commandIDs }) ?? toOperatorError(thrown)
     process.exitCode = exitCodeOf(error)
     if (this.jsonEnabled()) this.logJson(errorJson(error))
-    // A skipped backup is not news: the exit code says enough.
+    // A skipped backup needs no message: the exit code is enough.
     if (exitCodeOf(error) === exitCodes.SKIPPED.exit) return
     toStderr(errorText(error, this.shown()))
   }

@@ -1,4 +1,4 @@
-// Whether a terminal shows colours.
+// Detects whether a stream supports colours.
 
 export const hasColours = (stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv): boolean =>
   stream.isTTY === true && !environment.NO_COLOR && environment.TERM !== 'dumb'

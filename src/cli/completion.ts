@@ -16,7 +16,7 @@ export function completionScript(shell: string, commands: readonly Completed[], 
   return shell === 'fish' ? forFish(after) : forBash(after, shell === 'zsh')
 }
 
-/** By the words that were typed so far. */
+/** Maps the words typed so far to the words that may follow. */
 type NextWords = ReadonlyMap<string, ReadonlySet<string>>
 
 function forFish(after: NextWords): string {

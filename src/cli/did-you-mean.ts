@@ -1,7 +1,7 @@
 // Suggests the command or flag that you meant to type.
 import { type DcosctlError, wrongUsage } from '../base/errors.ts'
 
-/** The known word with the fewest changes, or undefined if none is close. A swap is one change. */
+/** Returns the known word with the smallest edit distance, or undefined if none is close. A swap counts as one edit. */
 export function closest(typed: string, known: readonly string[]): string | undefined {
   const most = Math.max(1, Math.floor(typed.length / 3))
   const near = known
@@ -29,7 +29,7 @@ function changes(a: string, b: string): number {
   return row[b.length] ?? 0
 }
 
-/** `ids` as oclif has them: `backup:list`. */
+/** Creates the error for an unknown command. `ids` are oclif command ids, such as `backup:list`. */
 export function noCommand(typed: readonly string[], ids: readonly string[]): DcosctlError {
   const topics = ids.flatMap(id => id.split(':').map((_, index, words) => words.slice(0, index + 1).join(' ')))
   const meant = closest(typed.join(' '), [...new Set(topics)])
@@ -40,7 +40,7 @@ export function noCommand(typed: readonly string[], ids: readonly string[]): Dco
   )
 }
 
-/** What other tools call our flags. */
+/** Maps flags that other tools use to our equivalents. */
 const otherWords: ReadonlyMap<string, string> = new Map([
   ['--dry-run', '--plan'],
   ['--dryrun', '--plan'],
@@ -49,17 +49,17 @@ const otherWords: ReadonlyMap<string, string> = new Map([
 ])
 
 interface Typed {
-  /** Of the command that was found: `backup`. */
+  /** The id of the command that oclif matched, such as `backup`. */
   readonly id: string
   readonly flags: readonly string[]
   readonly ids: readonly string[]
 }
 
-/** Rewords errors of oclif about what was typed; undefined for any other error. */
+/** Rewords oclif's errors about unknown or missing flags and extra arguments. Returns undefined for other errors. */
 export function mistyped(error: Error, { id, flags, ids }: Typed): DcosctlError | undefined {
   const help = `see:  dcosctl ${id.replaceAll(':', ' ')} --help`
   const usage = (what: string, ...next: readonly string[]) => wrongUsage(what, ...next, help)
-  // By their messages: a bundle renames classes.
+  // Recognize the errors by their messages, because bundling renames classes.
   if ('flags' in error && Array.isArray(error.flags) && error.message.startsWith('Nonexistent flag')) {
     const unknown = error.flags.map(String)
     const known = flags.map(flag => `--${flag}`)

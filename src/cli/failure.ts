@@ -11,7 +11,7 @@ interface Described {
   readonly next: readonly string[]
 }
 
-/** oclif's own refusals (an unknown flag, a missing argument) carry their exit under `oclif`. */
+/** Returns true for oclif's own usage errors (unknown flag, missing argument), which have an `oclif` property. */
 const isUsage = (error: Error): boolean => 'oclif' in error && !(error instanceof DcosctlError)
 
 function describe(error: Error): Described {
@@ -40,7 +40,7 @@ export function errorJson(error: Error) {
   return { error: { code, was: codeBefore(code), exit, what, ...(state === undefined ? {} : { state }), next } }
 }
 
-/** `width`: where prose wraps, on a terminal. Commands to type are never broken. */
+/** `width` is the terminal column at which prose wraps. Suggested commands are never wrapped. */
 export interface Display {
   readonly colours: boolean
   readonly width?: number

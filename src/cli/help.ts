@@ -1,4 +1,4 @@
-// Ends the help of each command with the kinds of clusters that it serves.
+// Appends the supported kinds of clusters to the help of each command.
 import { type Command, Help } from '@oclif/core'
 import { sayKinds } from './kinds.ts'
 
@@ -8,7 +8,7 @@ export default class HelpWithKinds extends Help {
     return `${super.formatCommand(command).replace(/^ {2}\$ .*(?:\n {4}.*)*/m, usage => this.#fit(usage))}\n\n${kinds}`
   }
 
-  /** oclif breaks the usage before it fills in the command's name, so a long name sticks out. */
+  /** Rewraps the usage line. oclif wraps it before inserting the command's name, so a long name overflows. */
   #fit(usage: string): string {
     const [first = '', ...rest] = usage.split('\n')
     if (first.length <= this.opts.maxWidth) return usage

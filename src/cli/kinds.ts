@@ -1,7 +1,7 @@
-// Says which commands serve which kinds of clusters, in their help and when one is run for another kind.
+// Records which commands support which kinds of clusters, for the help and to reject unsupported use.
 import { wrongUsage } from '../base/errors.ts'
 
-/** Commands and whole topics. Every command serves DC/OS. */
+/** The commands and topics that also work on ZooKeeper ensembles. Every command works on DC/OS. */
 const forEnsembles = [
   'init',
   'check',
@@ -26,13 +26,16 @@ interface KindOfFile {
   readonly cluster: { readonly name: string }
 }
 
-/** @param what a command, or one of its flags @throws DcosctlError USAGE */
+/**
+ * @param what the command or flag that needs DC/OS
+ * @throws DcosctlError USAGE
+ */
 export function requireDcos({ kind, cluster }: KindOfFile, what: string): void {
   if (kind === 'zookeeper')
     throw wrongUsage(`${what} is for DC/OS clusters, and ${cluster.name} is a ZooKeeper ensemble.`)
 }
 
-/** One process runs one command, which reads the cluster file late or never. */
+/** The id of this process's only command, saved because the cluster file is read later, if at all. */
 let running: string | undefined
 
 export function commandBegins(id: string | undefined): void {

@@ -60,5 +60,5 @@ export function toOperatorError(thrown: unknown): Error {
   return error
 }
 
-/** Several nodes failed, each with an error that we know. */
+/** Returns true if the error converts to a DcosctlError. Used when several nodes failed at once. */
 const isKnown = (error: unknown): boolean => error instanceof Error && toOperatorError(error) instanceof DcosctlError

@@ -22,10 +22,10 @@ export const planFlag = {
   }),
 }
 
-/** For commands that make a plan and run it. */
+/** The flags of commands that build a plan and run it. */
 export const planRunFlags = { ...runFlags, ...planFlag }
 
-/** For plans that can be saved. */
+/** The flags of commands whose plan can be saved to a file. */
 export const planFileFlags = {
   ...planFlag,
   out: Flags.string({
@@ -38,7 +38,7 @@ export const planFileFlags = {
 export const runExits =
   'Exits with 10 or 11 if it is refused, and with 20 to 24 if it pauses. See "Exit codes" in the manual.'
 
-/** `--accept NAME=REASON`. `names`: all that exist, if there are only a few. */
+/** Builds the `--accept` and `--reason` flags. `names` lists the allowed risks, if there are only a few. */
 export const acceptFlags = (names?: readonly string[]) => ({
   accept: Flags.string({
     description: 'accept a risk; the error message tells you its name (can be repeated)',
@@ -53,7 +53,7 @@ export const acceptFlags = (names?: readonly string[]) => ({
   }),
 })
 
-/** The flags that were typed, without those that only have their default. */
+/** Returns the names of the flags that the user typed, leaving out those set by a default. */
 export const givenFlags = (
   flags: Readonly<Record<string, unknown>>,
   { flags: seen }: { readonly flags: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> },

@@ -4,7 +4,7 @@ import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { paint } from '../base/text/terminal.ts'
 import { textColumns, wrap } from '../base/text/wrap.ts'
 
-/** `fixed`: the widths of all columns but the last, which takes the rest. */
+/** `fixed` holds the widths of all columns but the last, which gets the remaining space. */
 export function table(
   head: readonly string[],
   rows: readonly (readonly string[])[],

@@ -1,4 +1,4 @@
-// The user who runs dcosctl, seen through sudo.
+// Identifies the user who runs dcosctl, or the original user under sudo.
 import { hostname, userInfo } from 'node:os'
 import { plainName } from '../plan/values.ts'
 
@@ -8,14 +8,14 @@ interface Who {
   readonly pid: number
 }
 
-/** As the lock on the cluster takes it. */
+/** Returns the user, host and process id in the form that the cluster lock accepts. */
 export const whoami = (): Who => ({
   user: plainName(process.env.SUDO_USER ?? userInfo().username),
   host: plainName(hostname()),
   pid: process.pid,
 })
 
-/** `ana@control`, as journals name who decided something. */
+/** Returns `user@host`, which journals record as the author of a decision. */
 export function whoDecides(): string {
   const { user, host } = whoami()
   return `${user}@${host}`

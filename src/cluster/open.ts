@@ -6,12 +6,15 @@ import type { World } from './context/world.ts'
 import { withAdvice } from './lock/advice.ts'
 import { explainOutage } from './lock/explain-outage.ts'
 
-/** If the work fails while another run holds the lock, the error says so. */
+/**
+ * Loads the cluster file and runs `work` with the cluster. If it fails while another run holds the lock, the error says
+ * so.
+ */
 export async function withWorld<T>(flags: ConfigFlag, work: (world: World) => Promise<T>): Promise<T> {
   return withWorldOf(await loadConfig(flags), work)
 }
 
-/** The same, for a cluster file that was already read. */
+/** Like `withCluster`, for a cluster file that is already loaded. */
 export async function withWorldOf<T>(
   file: ClusterFile,
   work: (world: World) => Promise<T>,

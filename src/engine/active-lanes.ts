@@ -1,17 +1,17 @@
-// What a rolling and its lanes know of each other.
+// The state that a `rolling` shares with its lanes (one lane per node).
 import type { NodeName } from '../plan/types.ts'
 import type { Stop } from './events.ts'
 
-/** The lanes of a rolling, as this process drives them. */
+/** The lanes of a `rolling` that this process is running. */
 export interface ActiveLanes {
   readonly underWay: Set<NodeName>
-  /** In order. */
+  /** The lanes that failed, in the order of failure. */
   readonly stopped: { readonly node: NodeName; readonly stop: Stop; readonly canary: boolean }[]
-  /** Lanes that have to be chosen again, first of all. Without `because` their start is in the journal. */
+  /** Lanes to choose again before any others. If `because` is missing, their start is already in the journal. */
   readonly toRetry: { readonly node: NodeName; readonly because?: string }[]
-  /** Why no further lane may start. */
+  /** The reason why no further lane may start. */
   halted?: Stop
-  /** An error in a lane; thrown once all lanes have ended. */
+  /** An error from a lane, which is rethrown once all lanes have ended. */
   thrown?: { readonly error: unknown }
   /** Resolved when a lane ends, and then replaced. */
   laneEnded: PromiseWithResolvers<void>

@@ -1,9 +1,9 @@
-// Waiting that can be aborted, and asking again and again within a time limit.
+// Abortable waits, and polling within a time limit.
 import { Failed } from '../base/errors.ts'
 import type { TimeLimit } from '../plan/types.ts'
 import type { Clock } from './ports.ts'
 
-/** `undefined` once the signal is aborted; what the promise does afterwards is ignored. */
+/** Returns the promise's value as `got`, or undefined once the signal is aborted. A later result is ignored. */
 export async function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<{ got: T } | undefined> {
   const aborted = Promise.withResolvers<undefined>()
   const abort = (): void => aborted.resolve(undefined)
@@ -30,25 +30,24 @@ class NoAnswer extends Failed {
   override readonly name = 'NoAnswer'
 }
 
-/** In seconds. Checks have shorter limits of their own; this one is for those that hang. */
+/** A backstop for checks that hang. Checks have shorter timeouts of their own. */
 const answerTimeoutSeconds = 60
 
-/** In seconds. */
 const shortestPause = 0.1
 
 export interface Countdown {
-  /** `undefined` if aborted meanwhile. Throws what the question throws, or `NoAnswer`. */
+  /** Runs one poll. Returns undefined if aborted. Throws the poll's own error, or `NoAnswerError` on a timeout. */
   ask<T>(question: (signal: AbortSignal) => Promise<T>): Promise<{ got: T } | undefined>
-  /** Until the next question, or for so many milliseconds if that is sooner. */
+  /** Waits until the next poll is due, or for `atMost` milliseconds if that is sooner. */
   wait(atMost?: number): Promise<void>
   secondsLeft(): number
-  /** Whether the time is up, after enough questions. */
+  /** Returns true once the time is up and the minimum number of polls has run. */
   isOver(): boolean
 }
 
 /**
- * Counts monotonic time, and of each pause at most its planned length: a laptop that slept must not
- * wake up to a spent time limit. It always allows enough questions to see a steady state.
+ * Uses monotonic time, and counts at most the planned length of each pause, so that a laptop's sleep does not use up
+ * the time limit. Always allows enough polls to see a steady state.
  */
 export function startCountdown({ within, every, steady }: TimeLimit, clock: Clock, stopping: AbortSignal): Countdown {
   const pauseLength = Math.max(every, shortestPause) * 1000

@@ -1,4 +1,4 @@
-// Drives a run in this process: writes its events and knows when to stop.
+// Executes a run in this process: journals its events and tracks when it must stop.
 import { because } from '../base/errors.ts'
 import type { ActionData, PartId } from '../plan/types.ts'
 import { JournalUnwritable } from './errors.ts'
@@ -10,15 +10,15 @@ import { followRun, inPlan, type RunState } from './state.ts'
 
 export interface Drive extends ResumeState {
   readonly ports: Ports
-  /** Writes, then tells the renderers. Throws `JournalUnwritable`, and from then on always. */
+  /** Journals the events, then passes them to the renderers. After one failure it always throws `JournalWriteError`. */
   record(...events: readonly RunEvent[]): Promise<void>
   /**
-   * For what must go on without a journal. Returns whether the event was written; if not, the run
-   * ends with that error.
+   * Like `record`, for work that must continue without a journal. Returns false if the write failed; the run then ends
+   * with that error.
    */
   tryToRecord(...events: readonly RunEvent[]): Promise<boolean>
   tell(progress: Progress): void
-  /** Why nothing new may begin at this part, if so. Throws `JournalUnwritable`. */
+  /** Returns the reason why nothing new may start at this part, if there is one. Throws `JournalWriteError`. */
   halted(part: PartId): Stop | undefined
   /** Aborted as soon as nothing new may start, so that waiting ends at once. */
   readonly stopping: AbortSignal
@@ -28,7 +28,7 @@ export interface Drive extends ResumeState {
   readonly leaving: AbortSignal
   readonly performing: Set<PartId>
   readonly underWay: Set<PartId>
-  /** In a lane: asked right before a step begins something new. Returns why it may not, if so. */
+  /** Set within a lane, and called right before a step starts new work. Returns a reason if the step must not start. */
   admit?(part: PartId): Promise<Stop | undefined>
 }
 

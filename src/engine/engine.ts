@@ -15,9 +15,8 @@ import { initialState, inPlan, type RunState } from './state.ts'
 import { lookAt } from './step.ts'
 
 /**
- * Runs a plan from its start. `run-started` is on disk before anything else happens.
- * Throws `Refused` for a plan that it can't run, and `JournalUnwritable`; first it starts what is
- * down.
+ * Runs a plan from its start. `run-started` is on disk before anything else happens. Throws `RunRefusedError` for a
+ * plan that it can't run. Throws `JournalWriteError` only after restarting the services that the run had stopped.
  */
 export async function execute(plan: Plan, run: string, ports: Ports): Promise<RunOutcome> {
   refuseUnknown(plan, ports)
@@ -27,7 +26,10 @@ export async function execute(plan: Plan, run: string, ports: Ports): Promise<Ru
   return listeningForStops(drive, () => goThrough(drive))
 }
 
-/** Continues a run: starts what is down, finds the steps that still run, then does the rest. */
+/**
+ * Continues a run: restarts the services that it had stopped, finds the steps that are still running, then does the
+ * rest.
+ */
 export async function resume(state: RunState, ports: Ports): Promise<RunOutcome> {
   refuseToContinue(state, ports)
   const drive = startDriving(state, ports)
@@ -42,8 +44,8 @@ export async function resume(state: RunState, ports: Ports): Promise<RunOutcome>
 }
 
 /**
- * Starts what is down and ends the run for good. If that fails, the run stays paused.
- * Steps that still run on their nodes finish by themselves.
+ * Restarts the services that the run had stopped, and ends the run for good. If a restart fails, the run stays paused.
+ * Steps that are still running on nodes finish on their own.
  */
 export async function abandon(state: RunState, ports: Ports, by: string, reason: string): Promise<RunOutcome> {
   refuseToContinue(state, ports)
@@ -69,7 +71,7 @@ async function goThrough(drive: Drive): Promise<RunOutcome> {
   return finish(drive)
 }
 
-/** Only the cluster knows whether there are nodes beside those of the plan. */
+/** Finishes the run, after asking the cluster about nodes that have joined since the plan was made. */
 async function finish(drive: Drive): Promise<RunOutcome> {
   const { ports, state } = drive
   let behind: readonly NodeBehind[]
@@ -94,7 +96,7 @@ async function end(drive: Drive, stop: Stop): Promise<RunOutcome> {
   return { run: 'failed', stop }
 }
 
-/** Tries all, and returns the first failure. */
+/** Tries to close every open `during`, and returns the first failure. */
 async function closeAllOpen(drive: Drive): Promise<Stop | undefined> {
   const durings: During[] = []
   visitPlan(drive.state.plan, { during: during => durings.push(during) })
@@ -103,8 +105,8 @@ async function closeAllOpen(drive: Drive): Promise<Stop | undefined> {
 }
 
 /**
- * Finds the steps that an earlier driver really started: their gates must not be asked again.
- * If a step can't be judged now, it counts as started.
+ * Finds the steps that an earlier process really started, since their gates must not be checked again. A step whose
+ * state can't be determined counts as started.
  */
 async function findUnderWay(drive: Drive): Promise<void> {
   const begunSteps: Step[] = []
@@ -122,7 +124,7 @@ async function findUnderWay(drive: Drive): Promise<void> {
   )
 }
 
-/** Tells the operator what a stop is waiting for. */
+/** Runs `work`, and on Ctrl-C tells the operator which steps the run is waiting for. */
 async function listeningForStops(drive: Drive, work: () => Promise<RunOutcome>): Promise<RunOutcome> {
   const { stop, detach } = drive.ports.interruption
   const sayWhatIsAwaited = (): void => {

@@ -1,15 +1,12 @@
-// What a performer, the lock or the journal can report to the engine.
+// The errors that action handlers, the lock and the journal report to the engine.
 import { because, DcosctlError, Failed } from '../base/errors.ts'
 
-/**
- * Thrown by a performer when only a person can tell whether the step is done (`dcosctl run
- * resolve`).
- */
+/** Thrown by an action handler when only a person can tell whether the step is done (`dcosctl run resolve`). */
 export class InDoubt extends Failed {
   override readonly name = 'InDoubt'
-  /** The step can repair it, if a person agrees. */
+  /** True if the step can repair its partial work, provided that the operator agrees. */
   readonly canRepair: boolean
-  /** Another step runs on its node, and this is what to type about that. */
+  /** Suggested commands, if the cause is another step that is still running on the node. */
   readonly stillRuns: readonly string[] | undefined
 
   constructor(
@@ -22,7 +19,7 @@ export class InDoubt extends Failed {
   }
 }
 
-/** Another operator could be changing the cluster. No further step may start. */
+/** The run has lost its lock, so another operator could be changing the cluster. No further step may start. */
 export class LockLost extends DcosctlError {
   constructor(reason: string, run: string, cause?: unknown) {
     super('PAUSED_LOCK', {
@@ -53,10 +50,10 @@ export class Refused extends DcosctlError {
   }
 }
 
-/** Thrown by a performer that stops following a step. The step goes on, and a resume finds it again. */
+/** Thrown by an action handler that stops following a step. The step keeps running, and a resume finds it again. */
 export class StillRunning extends Failed {
   override readonly name = 'StillRunning'
-  /** What to type about it. */
+  /** Suggested commands for dealing with the step. */
   readonly advice: readonly string[]
 
   constructor(message: string, advice: readonly string[]) {

@@ -14,37 +14,40 @@ const driver = z.object({
   user: text,
   host: text,
   pid: z.number(),
-  /** Higher for each new driver. Nodes refuse steps with a lower token than the last they saw. */
+  /**
+   * The fencing token, which is higher for each new driver. Nodes refuse steps with a lower token than the last they
+   * saw.
+   */
   token: z.number(),
 })
 export type Driver = Immutable<z.infer<typeof driver>>
 
-/** What `look` returned. A step that this run had started already counts as absent. */
+/** The result of the probe before a step. A step that this run had already started counts as absent. */
 const stepPresence = z.enum(['absent', 'in-place'])
 export type StepPresence = z.infer<typeof stepPresence>
 
 const stop = z.object({
-  /** At which it stopped. */
+  /** The part at which the run stopped. */
   part,
   why: z.enum(['gate', 'step', 'in-doubt', 'budget', 'claim-lost', 'interrupted']),
-  /** What happened, in one or two sentences. */
+  /** The cause of the stop, in one or two sentences. */
   reason: text,
-  /** What to do about it, if the check or action knows. */
+  /** A suggested fix, if the check or action has one. */
   remedy: text.exactOptional(),
-  /** In doubt: the step can repair what it left (`run resolve PART --as repair`). */
+  /** Set if a step in doubt can repair its partial work (`run resolve PART --as repair`). */
   canRepair: z.literal(true).exactOptional(),
-  /** The step has not failed: it goes on, or another one does on its node, and this is what to type about it. */
+  /** Suggested commands, set if the step has not failed, but it or another step is still running on its node. */
   stillRuns: z.array(text).exactOptional(),
-  /** Nodes that the cluster missed then, but had not given up for good. */
+  /** Nodes that were missing from the cluster at that time, but not yet marked gone. */
   absent: z.array(z.object({ node, id: text })).exactOptional(),
 })
 export type Stop = Immutable<z.infer<typeof stop>>
 
-/** A node that was not in the plan, and lacks what the run gave to all others. */
+/** A node that was not in the plan, and so lacks the change that the run made on all others. */
 const nodeBehind = z.object({
   node,
   saw: text,
-  /** Its id, if the cluster has lost it. */
+  /** The node's id, if the cluster has lost contact with it. */
   lostId: text.exactOptional(),
 })
 export type NodeBehind = Immutable<z.infer<typeof nodeBehind>>
@@ -52,25 +55,28 @@ export type NodeBehind = Immutable<z.infer<typeof nodeBehind>>
 export const runEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('run-started'), run: text, plan, by: driver }),
   z.object({ event: z.literal('run-resumed'), by: driver }),
-  /** On disk before the step changes anything. */
+  /** Written to disk before the step changes anything. */
   z.object({ event: z.literal('step-started'), part }),
-  /** The name of what the step creates, if the plan could not know it. On disk before that exists. */
+  /**
+   * Records the name of something that the step will create, if the plan could not know it. Written before that thing
+   * exists.
+   */
   z.object({ event: z.literal('step-named'), part, name: text }),
   z.object({ event: z.literal('step-finished'), part, found: stepPresence, evidence: text }),
   z.object({ event: z.literal('step-failed'), part, error: text }),
   /**
-   * The `close` of a during was carried out early (on resume, pause, abandon or error).
-   * The during starts again, unless nothing inside is left to do; its finished steps stay finished.
+   * The `close` step of a `during` ran early (on resume, pause, abandon or error). The `during` starts again unless
+   * nothing inside is left to do; its finished steps stay finished.
    */
   z.object({ event: z.literal('brought-back'), part, evidence: text }),
   z.object({ event: z.literal('gate-unwell'), part, verdict }),
-  /** Healthy for as long as required, or passed by an override (`verdict.well` is false). */
+  /** The gate was healthy for as long as required, or was overridden (then `verdict.well` is false). */
   z.object({ event: z.literal('gate-passed'), part, verdict }),
   z.object({ event: z.literal('lane-started'), rolling: part, node, because: text }),
   z.object({ event: z.literal('lane-finished'), rolling: part, node }),
   z.object({ event: z.literal('lane-stopped'), rolling: part, node, stop }),
   z.object({ event: z.literal('soaked'), rolling: part }),
-  /** The cluster has given up the node with this id for good. The run goes on without it. */
+  /** The cluster has marked the node with this id as gone for good. The run continues without it. */
   z.object({ event: z.literal('node-dropped'), node, id: text }),
   z.object({ event: z.literal('held'), node, by: text, reason: text }),
   z.object({ event: z.literal('released'), node, by: text }),
@@ -79,14 +85,14 @@ export const runEvent = z.discriminatedUnion('event', [
   /** An operator says whether a step in doubt is done, or has it repaired and tried again. */
   z.object({ event: z.literal('resolved'), part, as: z.enum(['done', 'not-done', 'repair']), by: text, reason: text }),
   z.object({ event: z.literal('run-paused'), stop }),
-  /** Only with `onFailure: 'end'`: services are started again, and nobody is waited for. */
+  /** Occurs only with `onFailure: 'end'`: services are restarted, and the run does not wait for an operator. */
   z.object({ event: z.literal('run-failed'), stop }),
   z.object({ event: z.literal('run-finished'), behind: z.array(nodeBehind).exactOptional() }),
   z.object({ event: z.literal('run-abandoned'), by: text, reason: text }),
 ])
 export type RunEvent = Immutable<z.infer<typeof runEvent>>
 
-/** Shown, never journaled. */
+/** Events that are displayed but never journaled. */
 export type Progress =
   | { readonly event: 'said'; readonly part: PartId; readonly text: string }
   | { readonly event: 'gate-asked'; readonly part: PartId; readonly verdict: Verdict; readonly secondsLeft: number }
@@ -94,7 +100,7 @@ export type Progress =
   | { readonly event: 'stopping'; readonly text: string }
 
 export type TimedEvent = (RunEvent | Progress) & {
-  /** ISO 8601 in UTC. */
+  /** The time of the event, as ISO 8601 in UTC. */
   readonly at: string
 }
 

@@ -1,4 +1,4 @@
-// Asks checks until they have been healthy for long enough, or pauses the run.
+// Polls checks until they have been healthy for long enough, or pauses the run.
 import { because, inShort, remedyOf } from '../base/errors.ts'
 import { withGateId } from '../plan/override.ts'
 import { sayTime } from '../plan/say-time.ts'
@@ -14,7 +14,7 @@ import { inPlan, type RunState } from './state.ts'
 interface Asking {
   readonly gate: Gate
   readonly countdown: Countdown
-  /** Monotonic milliseconds; undefined unless its last answer was healthy. */
+  /** The monotonic time (ms) since which the gate has been healthy; undefined if its last answer was not healthy. */
   wellSince?: number | undefined
   lastSaw?: string | undefined
   hasPassed?: boolean
@@ -22,8 +22,8 @@ interface Asking {
 }
 
 /**
- * Asks in rounds until all are steady at the same time; `undefined` then. A round ends at the first gate that is not
- * healthy, and the wait counts against that gate's time limit. Journals what it sees when that changes.
+ * Polls in rounds until all gates are steadily healthy at the same time, then returns undefined. A round ends at the
+ * first unhealthy gate, and the wait counts against that gate's time limit. Journals each change in what a gate sees.
  */
 export async function askGates(drive: Drive, gates: readonly Gate[]): Promise<Stop | undefined> {
   const { clock } = drive.ports
@@ -35,7 +35,7 @@ export async function askGates(drive: Drive, gates: readonly Gate[]): Promise<St
       const stop = await askOnce(drive, asking)
       if (stop) return stop
       if (asking.isOverridden || asking.wellSince !== undefined) continue
-      // Nobody watches those behind it meanwhile.
+      // Later gates are not polled while this one fails, so their healthy time starts over.
       for (const later of round.slice(at)) Object.assign(later, { wellSince: undefined, hasPassed: false })
       waitingFor = asking
       break
@@ -46,7 +46,6 @@ export async function askGates(drive: Drive, gates: readonly Gate[]): Promise<St
   }
 }
 
-/** Milliseconds. */
 const untilSteady = ({ gate, wellSince }: Asking, now: number): number =>
   wellSince === undefined ? Number.POSITIVE_INFINITY : gate.patience.steady * 1000 - (now - wellSince)
 
@@ -70,7 +69,7 @@ async function askOnce(drive: Drive, asking: Asking): Promise<Stop | undefined> 
   if (verdict.saw !== asking.lastSaw) await drive.record({ event: 'gate-unwell', part, verdict })
   asking.lastSaw = verdict.saw
   const isOver = countdown.isOver()
-  // Without a node that has just left, the next answer may be another.
+  // If a node has just been dropped, poll again: the answer may be different without it.
   const hasLeft = await dropWhileWaiting(drive, isOver)
   return isOver && !hasLeft ? (drive.halted(part) ?? unwell(gate, verdict)) : undefined
 }
@@ -94,7 +93,7 @@ async function ask<C extends CheckData>(
   }
 }
 
-/** Whether the step behind this gate was begun before. */
+/** Returns true if the step that follows this gate has been started before. */
 function wasBegun({ plan, steps }: RunState, gate: PartId): boolean {
   const step = stepBehind(plan, gate)
   return step !== undefined && inPlan(steps, step).is !== 'not-started'

@@ -9,8 +9,8 @@ export interface AppendedFile {
 }
 
 /**
- * After one failed write or fsync all further appends fail with the same error: nobody knows what
- * is on disk by then, so nothing may build on it.
+ * After one failed write or fsync, all further appends fail with the same error, because the file's contents are then
+ * unknown.
  */
 export function groupCommit(file: AppendedFile, lastSeq: number, clock: Pick<Clock, 'now'>): Journal {
   let seq = lastSeq

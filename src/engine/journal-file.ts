@@ -16,7 +16,7 @@ export function journalPath(runFolder: string): string {
   return join(runFolder, 'journal.jsonl')
 }
 
-/** Rejects with EEXIST if there is one. Its folder is on disk before this returns. */
+/** Creates a journal, or rejects with EEXIST if there is one. Its folder is synced to disk before this returns. */
 export async function createJournal(runFolder: string, clock: Pick<Clock, 'now'>): Promise<JournalFile> {
   const made = await mkdir(runFolder, { recursive: true, mode: 0o700 })
   const path = journalPath(runFolder)
@@ -52,15 +52,15 @@ export async function openJournal(runFolder: string, clock: Pick<Clock, 'now'>):
   }
 }
 
-/** Works also while the run is active. Rejects like `openJournal`. */
+/** Reads a journal, even while its run is active. Rejects like `openJournal`. */
 export async function readJournal(runFolder: string): Promise<readonly JournalRecord[]> {
   const path = journalPath(runFolder)
   return decodeJournal(await readFile(path), path).records
 }
 
 /**
- * Opens a damaged journal so that its run can be abandoned. Keeps the damaged file as `kept`, and
- * continues from what can be read.
+ * Opens a damaged journal so that its run can be abandoned. Saves a copy of the damaged file (`kept`), and continues
+ * from the readable records.
  */
 export async function salvageJournal(
   runFolder: string,

@@ -29,7 +29,7 @@ export class DamagedJournal extends DcosctlError {
   }
 }
 
-/** Written by a later version. */
+/** The journal was written by a later version of dcosctl. */
 export class UnknownJournalFormat extends DcosctlError {
   constructor(where: string, what: string) {
     super('REFUSED', {
@@ -40,13 +40,13 @@ export class UnknownJournalFormat extends DcosctlError {
   }
 }
 
-/** The sum is the SHA-256 of the line without it. */
+/** Returns the record as a JSON line. Its `sum` field is the SHA-256 of the line without that field. */
 export function encodeRecord(record: JournalRecord): string {
   const body = JSON.stringify({ v: version, seq: record.seq, at: record.at, event: record.event })
   return `${body.slice(0, -1)},"sum":"${sumOf(body)}"}\n`
 }
 
-/** After `wholeBytes` there may be an incomplete last line. */
+/** `wholeBytes` is the length of the complete lines. An incomplete last line may follow them. */
 export interface ReadJournal {
   readonly records: readonly JournalRecord[]
   readonly wholeBytes: number

@@ -2,7 +2,10 @@
 import type { Drive } from './driver.ts'
 import type { Stop } from './events.ts'
 
-/** Whether it ends the whole run, and is no failure of a part. */
+/**
+ * Returns true if the stop halts the whole run, such as an interrupt or a lost lock, rather than being the failure of
+ * one part.
+ */
 export const isHalt = ({ why, stillRuns }: Stop): boolean =>
   why === 'interrupted' || why === 'claim-lost' || (why === 'step' && stillRuns !== undefined)
 

@@ -1,4 +1,4 @@
-// Runs one lane of a rolling.
+// Runs one lane (the parts for one node) of a `rolling`.
 import type { Lane, PartId, Rolling } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
 import type { Drive } from './driver.ts'
@@ -9,9 +9,8 @@ import { isStillItsTurn } from './next-lane.ts'
 import { runInOrder } from './sequence.ts'
 
 /**
- * Runs one lane and notes the result in `going`; never rejects. Without `because` the lane was
- * started earlier.
- * An interrupted lane is not journaled as stopped, so it continues first on resume.
+ * Runs one lane and records the result in `activeLanes`; never rejects. If `because` is undefined, the lane was started
+ * earlier. An interrupted lane is not journaled as stopped, so it continues first on resume.
  */
 export async function runLane(
   drive: Drive,
@@ -24,7 +23,7 @@ export async function runLane(
   const rolling = rules.id
   const notItsTurn: Stop = { part: rolling, why: 'gate', reason: `it is no longer the turn of ${node}` }
   const first = parts.find(({ kind }) => kind === 'step')?.id
-  // Its gates, or a pause, may have taken hours since it was chosen.
+  // Confirm the node's turn before its first step, since gates or a pause may have taken hours since it was chosen.
   const admit = async (part: PartId): Promise<Stop | undefined> =>
     part !== first || (await isStillItsTurn(drive, rules, node, going)) ? undefined : (drive.halted(part) ?? notItsTurn)
   const leaves = (part: PartId): Stop | undefined =>

@@ -1,21 +1,24 @@
-// Lets nodes leave a run once the cluster has given them up for good.
+// Drops nodes from a run once the cluster has marked them gone for good.
 import type { NodeName } from '../plan/types.ts'
 import { unlessAborted } from './countdown.ts'
 import type { Drive } from './driver.ts'
 import type { MissingNode } from './ports.ts'
 
-/** A gate that waits asks far more often than this. */
+/** The minimum time between checks for gone nodes. A waiting gate polls far more often. */
 const minIntervalMs = 15_000
 
 interface Look {
   readonly atMs: number
-  /** Shared by all lanes that ask meanwhile. */
+  /** The check in progress, shared by all lanes that ask in the meantime. */
   pending?: Promise<readonly MissingNode[]> | undefined
 }
 
 const lastLooks = new WeakMap<Drive['state'], Look>()
 
-/** Journals the nodes that are gone, and returns those that are only absent. If nobody can tell, no node leaves. */
+/**
+ * Journals the nodes that are gone for good, and returns those that are only absent. If the check fails, no node is
+ * dropped.
+ */
 export function dropGoneNodes(drive: Drive): Promise<readonly MissingNode[]> {
   const pending = lastLooks.get(drive.state)?.pending
   if (pending) return pending
@@ -27,7 +30,9 @@ export function dropGoneNodes(drive: Drive): Promise<readonly MissingNode[]> {
   return look.pending
 }
 
-/** For those who wait: looks now and then, and at once if `isLastChance`. Returns whether a node has left. */
+/**
+ * Checks for gone nodes at intervals during a wait, or at once if `isLastChance`. Returns true if a node was dropped.
+ */
 export async function dropWhileWaiting(drive: Drive, isLastChance: boolean): Promise<boolean> {
   const now = drive.ports.clock.monotonic()
   const last = lastLooks.get(drive.state) ?? { atMs: now }

@@ -11,7 +11,7 @@ import { visitPlan } from './plan-parts.ts'
 import type { Choice, Lanes } from './ports.ts'
 import type { RunState } from './state.ts'
 
-/** `thinkAgain`: a lane ended meanwhile, or nothing new may start. */
+/** Returns the node to start, a stop, or `thinkAgain` if a lane has ended in the meantime or nothing new may start. */
 export async function nextLane(
   drive: Drive,
   rolling: Rolling,
@@ -46,7 +46,10 @@ export async function nextLane(
   }
 }
 
-/** Asks the chooser once more. Only one that goes by the list counts the nodes that are down. */
+/**
+ * Asks the chooser again. This matters only for the order `as-listed`, the only one that counts the nodes that are
+ * down.
+ */
 export async function isStillItsTurn(
   drive: Drive,
   rolling: Rolling,

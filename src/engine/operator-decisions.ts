@@ -1,11 +1,11 @@
-// What operators may tell a paused run: override, resolve, hold, release.
+// Validates an operator's decisions about a paused run (override, resolve, hold, release) and turns them into events.
 import type { NodeName, PartId } from '../plan/types.ts'
 import { Refused } from './errors.ts'
 import type { RunEvent } from './events.ts'
 import { gateOf } from './plan-parts.ts'
 import type { RunState } from './state.ts'
 
-/** `run resume --override GATE`: the gate passes once, at its turn. Throws `Refused`. */
+/** Returns the event for `run resume --override GATE`, which lets the gate pass once. Throws `RunRefusedError`. */
 export function override(state: RunState, gate: PartId, by: string, reason: string): RunEvent {
   mustGoOn(state)
   const asked = gateOf(state.plan, gate)
@@ -16,7 +16,7 @@ export function override(state: RunState, gate: PartId, by: string, reason: stri
 
 export type Resolution = Extract<RunEvent, { event: 'resolved' }>['as']
 
-/** `run resolve PART --as done|not-done|repair`. Throws `Refused`. */
+/** Returns the event for `run resolve PART --as done|not-done|repair`. Throws `RunRefusedError`. */
 export function resolve(state: RunState, step: PartId, as: Resolution, by: string, reason: string): RunEvent {
   mustGoOn(state)
   const stands = state.steps.get(step)
@@ -27,7 +27,10 @@ export function resolve(state: RunState, step: PartId, as: Resolution, by: strin
   return { event: 'resolved', part: step, as, by, reason: mustSay(reason) }
 }
 
-/** `run hold NODE`: its lane does not start until it is released. Throws `Refused`. */
+/**
+ * Returns the event for `run hold NODE`, which keeps the node's lane from starting until it is released. Throws
+ * `RunRefusedError`.
+ */
 export function hold(state: RunState, node: NodeName, by: string, reason: string): RunEvent {
   mustGoOn(state)
   const lane = [...state.rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
@@ -39,7 +42,7 @@ export function hold(state: RunState, node: NodeName, by: string, reason: string
   return { event: 'held', node, by, reason: mustSay(reason) }
 }
 
-/** Throws `Refused`. */
+/** Returns the event that ends a node's hold. Throws `RunRefusedError`. */
 export function release(state: RunState, node: NodeName, by: string): RunEvent {
   mustGoOn(state)
   if (!state.held.has(node)) throw new Refused(`${node} is not on hold in run ${state.run}.`)

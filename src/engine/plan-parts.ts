@@ -54,17 +54,17 @@ export function stepOf(plan: Plan, id: PartId): Step | undefined {
   return found
 }
 
-/** Found once for each plan: every question of every gate needs it. */
+/** Cached per plan, because every poll of every gate needs it. */
 const behindGates = new WeakMap<Plan, ReadonlyMap<PartId, PartId>>()
 
-/** The next step after a gate, unless something else stands between them. */
+/** Returns the next step after a gate, unless a `during` or `rolling` comes between them. */
 export function stepBehind(plan: Plan, gate: PartId): PartId | undefined {
   const steps = behindGates.get(plan) ?? stepsBehindGates(plan)
   behindGates.set(plan, steps)
   return steps.get(gate)
 }
 
-/** The gates that `stepBehind` gives this step for, in order. */
+/** Returns the gates that guard this step, in order. The inverse of `findStepAfterGate`. */
 export function gatesBefore(plan: Plan, step: PartId): readonly Gate[] {
   const gates: Gate[] = []
   visitPlan(plan, { gate: gate => stepBehind(plan, gate.id) === step && gates.push(gate) })
@@ -85,7 +85,7 @@ function stepsBehindGates(plan: Plan): ReadonlyMap<PartId, PartId> {
   return steps
 }
 
-/** Ids that stand more than once. A plan with any of them can't be journaled. */
+/** Returns the ids that occur more than once. A plan with any of them can't be journaled. */
 export function ambiguousIds(plan: Plan): PartId[] {
   const seen = new Set<PartId>()
   const twice = new Set<PartId>()

@@ -1,11 +1,10 @@
-// What the engine needs from outside: performers, checkers, a journal, a clock, the lock.
+// The engine's dependencies: action handlers, gate checks, a journal, a clock and the lock.
 import type { ActionData, CheckData, NodeName, PartId, Plan, Rolling, Verdict } from '../plan/types.ts'
 import type { Driver, NodeBehind, RunEvent, Stop, TimedEvent } from './events.ts'
 
 /**
- * What is there before a step. `under-way`: an earlier driver started it, and `perform` follows it.
- * Without `under-way` a resume could not tell whether the gates before the step have to be asked
- * again.
+ * The state of a step's work before the step runs. `under-way` means that an earlier process started it, and `perform`
+ * will follow it. A resume needs this to know whether to check the gates before the step again.
  */
 export type Look =
   | 'absent'
@@ -17,52 +16,56 @@ export interface StepContext {
   readonly run: string
   readonly part: PartId
   /**
-   * From 1. The same after a crash, so that a step running on a node is found again. It rises when
-   * the step failed, was undone or was resolved as not done, so that a node's old result is not
-   * taken for the new one.
+   * The attempt number, from 1. It stays the same after a crash, so that a step running on a node is found again. It
+   * rises when the step failed, was undone or was resolved as not done, so that a node's old result is not mistaken for
+   * the new one.
    */
   readonly attempt: number
-  /** An operator agreed that this try repairs what the last one left. */
+  /** True if an operator agreed that this attempt may repair what the last one left. */
   readonly repairs?: boolean
   /**
-   * Only for the close of a during: steps inside it that were started. They must have ended before
-   * the service starts, or a late stop or copy would disturb it.
+   * Set only for the `close` step of a `during`: the steps inside it that were started. They must end before the
+   * service starts, or a late stop or copy would disturb it.
    */
   readonly mustEndFirst?: readonly { readonly part: PartId; readonly attempt: number }[]
   readonly token: number
-  /** The actions of this run that are finished, in the order of the plan. */
+  /** Returns the finished actions of this run, in plan order. */
   finished?(): readonly ActionData[]
-  /** The actions of all steps of the plan, in its order. */
+  /** Returns the actions of all steps, in plan order. */
   planned?(): readonly ActionData[]
   /** Journals the name of what the step is about to create, so that it is found again after a crash. */
   recordName?(name: string): Promise<void>
-  /** The last name that this or another step has recorded. */
+  /** Returns the last name that the given step recorded with `recordName`. */
   nameOf?(part: PartId): string | undefined
   /**
-   * Aborted when the lock is lost or the operator detaches, never for the close of a during.
-   * Stop following the node step and throw; it finishes by itself.
+   * Aborted when the lock is lost or the operator detaches, but never for the `close` step of a `during`. The handler
+   * should then stop following the step on the node and throw; that step finishes on its own.
    */
   readonly signal: AbortSignal
-  /** Shown to the operator, never journaled. */
+  /** Shows a progress message to the operator. It is not journaled. */
   say(text: string): void
 }
 
 export interface Performer<A extends ActionData, W> {
-  /** Asks the cluster itself, and changes nothing. */
+  /** Checks on the cluster whether the action is already done, without changing anything. */
   look(action: A, world: W, context: StepContext): Promise<Look>
-  /** Returns the evidence for the journal. Throws `InDoubt` when only a person can tell. */
+  /**
+   * Performs the action and returns evidence for the journal. Throws `StepInDoubtError` when only a person can tell
+   * whether it worked.
+   */
   perform(action: A, world: W, context: StepContext): Promise<string>
 }
 export type Performers<A extends ActionData, W> = { readonly [D in A['do']]: Performer<Extract<A, { do: D }>, W> }
 
-/** Nodes that a run does without: those that are gone for good, and those that an operator has put on hold. */
+/** Nodes that a run skips: those that are gone for good, and those that an operator has put on hold. */
 type ExcusedNodes = Readonly<Record<'dropped' | 'held', Pick<ReadonlySet<NodeName>, 'has'>>>
 
 type AskingRun = ExcusedNodes & { readonly run?: string }
 
 /**
- * Throwing counts as unhealthy. (A method, so that a checker of one kind fits a map of all kinds.)
- * @param again whether the step behind this gate was begun before, so that it may have left something broken
+ * Evaluates a gate's check; throwing counts as unhealthy. It is declared as a method so that a checker of one kind fits
+ * a map of all kinds.
+ * @param again true if the step after this gate was started before, and so may have left something broken
  */
 export type Checker<C extends CheckData, W> = {
   ask(check: C, world: W, signal: AbortSignal, again?: boolean, excused?: AskingRun): Promise<Verdict>
@@ -73,30 +76,30 @@ export type Choice =
   | { readonly start: NodeName; readonly because: string }
   | { readonly wait: string; readonly remedy?: string }
 
-/** The lanes of a rolling, as its chooser sees them. */
+/** The state of the lanes of a `rolling`, as passed to the function that chooses the next one. */
 export interface Lanes {
-  /** One of these is to be chosen. */
+  /** The candidates for the next lane. */
   readonly waiting: readonly NodeName[]
   readonly underWay: readonly NodeName[]
-  /** They have failed, and may have left a step running. */
+  /** Lanes that have failed, and may have left a step running. */
   readonly stopped?: readonly NodeName[]
   readonly dropped?: ExcusedNodes['dropped']
-  /** Whether the run has passed gates of this kind, and none of them by an override. */
+  /** Returns true if the run has passed gates of this kind, and none of them by an override. */
   hasVerified?(ask: string): boolean
 }
 
 export interface MissingNode {
   readonly node: NodeName
-  /** As the cluster knows it. */
+  /** The node's id in the cluster. */
   readonly id: string
-  /** It will never come back. */
+  /** True if the node will never come back. */
   readonly isGone: boolean
 }
 
-/** The plan says which nodes may be touched; only the cluster says which ones there are. */
+/** Compares the plan's nodes with those that the cluster has now. The plan only says which nodes may be touched. */
 export interface Membership<A extends ActionData, C extends CheckData, W> {
   findMissing(plan: Plan<A, C>, world: W): Promise<readonly MissingNode[]>
-  /** Asked when all parts are done. Throwing pauses the run. */
+  /** Returns nodes that the run has missed. Called when all parts are done; throwing pauses the run. */
   findBehind(plan: Plan<A, C>, world: W): Promise<readonly NodeBehind[]>
 }
 
@@ -122,15 +125,18 @@ export interface Hold {
 }
 
 export interface Interruption {
-  /** First Ctrl-C: stop at the next safe point. */
+  /** Aborted by the first Ctrl-C: stop at the next safe point. */
   readonly stop: AbortSignal
-  /** Second Ctrl-C: leave; steps on nodes finish by themselves. */
+  /** Aborted by the second Ctrl-C: exit now, and let steps on nodes finish on their own. */
   readonly detach: AbortSignal
-  /** Why it stops, if not by Ctrl-C. */
+  /** The reason for stopping, if it was not Ctrl-C. */
   readonly reason?: string | undefined
 }
 
-/** The engine itself carries out any plan, so it leaves out the type parameters. */
+/**
+ * Everything that the engine needs from outside. The engine runs any kind of plan, so it uses the default type
+ * parameters.
+ */
 export interface Ports<A extends ActionData = ActionData, C extends CheckData = CheckData, W = unknown> {
   readonly by: Omit<Driver, 'token'>
   readonly world: W
@@ -138,16 +144,16 @@ export interface Ports<A extends ActionData = ActionData, C extends CheckData = 
   readonly checkers: Checkers<C, W>
   /** Chooses the next lane. Throwing counts as `wait`. */
   choose(rolling: Rolling<A, C>, lanes: Lanes, world: W): Promise<Choice>
-  /** Without it, the plan's nodes are all that there are. */
+  /** If this is missing, the plan's nodes are assumed to be all the nodes. */
   readonly membership?: Membership<A, C, W>
   readonly journal: Journal
   readonly clock: Clock
   readonly hold: Hold
   readonly interruption: Interruption
-  /** A step has changed the cluster, or tried to. Gates after it need answers that were asked for after it. */
+  /** Called after a step has changed the cluster or tried to, so that later gates don't use cached answers. */
   stepEnded(): void
-  /** Renderers only listen. */
+  /** Passes an event to the renderers, which can't influence the run. */
   tell(event: TimedEvent): void
-  /** A renderer threw. The run goes on. */
+  /** Called when a renderer throws. The run continues. */
   rendererFailed(error: unknown): void
 }

@@ -7,7 +7,7 @@ import { inPlan, type RunState } from './state.ts'
 
 export interface ResumeState {
   readonly state: RunState
-  /** Steps that an earlier driver started, and that were found running or in place. */
+  /** Steps that an earlier process started, and that were found running or done. */
   readonly underWay: ReadonlySet<PartId>
 }
 
@@ -24,15 +24,15 @@ function isFinished(part: Exclude<Part, Gate>, { state }: ResumeState): boolean 
   }
 }
 
-/** Whether it is an optional step that the run has left behind, finished or failed. */
+/** Returns true for an optional step that has finished or failed, and so won't run again. */
 export const isSettled = (part: Part, { steps }: RunState): boolean =>
   part.kind === 'step' && part.optional === true && ['finished', 'failed'].includes(inPlan(steps, part.id).is)
 
-/** Such a step has changed nothing, so the gates before it still guard what follows it. */
+/** Drops settled optional steps. They changed nothing, so the gates before them still guard what follows. */
 const withoutSettled = <P extends Part>(parts: readonly P[], { state }: ResumeState): readonly P[] =>
   parts.filter(part => !isSettled(part, state))
 
-/** Includes the gates that must be asked again. */
+/** Returns the parts that are left to run, including the gates that must be checked again. */
 export function partsLeft<P extends Part>(all: readonly P[], standing: ResumeState): readonly P[] {
   const parts = withoutSettled(all, standing)
   const unfinished = parts.findIndex(part => part.kind !== 'gate' && !isFinished(part, standing))
@@ -42,7 +42,7 @@ export function partsLeft<P extends Part>(all: readonly P[], standing: ResumeSta
   return parts.slice(parts.slice(0, next).findLastIndex(({ kind }) => kind !== 'gate') + 1)
 }
 
-/** The first stage with something left to do, or with gates after the last finished step. */
+/** Returns the index of the first stage with work left, or with gates after the last finished step. */
 export function firstStage(plan: Plan, standing: ResumeState): number {
   const stages = plan.stages.map(stage => ({ ...stage, parts: withoutSettled(stage.parts, standing) }))
   const unfinished = stages.findIndex(({ parts }) =>

@@ -1,4 +1,4 @@
-// Runs a rolling: canaries one at a time, a soak, then several lanes at once.
+// Runs a `rolling` part: canaries one at a time, a soak, then several lanes at once.
 import { sayTime } from '../plan/say-time.ts'
 import type { NodeName, Rolling } from '../plan/types.ts'
 import type { ActiveLanes } from './active-lanes.ts'
@@ -9,7 +9,7 @@ import { runLane } from './lane.ts'
 import { nextLane } from './next-lane.ts'
 import { inPlan, type RollingState, type RunState } from './state.ts'
 
-/** Returns `undefined` if all lanes are done. Lanes that an earlier driver started go first. */
+/** Returns `undefined` if all lanes are done. Lanes that an earlier process started go first. */
 export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop | undefined> {
   const state = inPlan(drive.state.rollings, rolling.id)
   const lanes = new Map(rolling.lanes.map(lane => [lane.node, lane]))
@@ -58,8 +58,8 @@ export async function runRolling(drive: Drive, rolling: Rolling): Promise<Stop |
       else await soak(drive, rolling)
       continue
     }
-    // A stopped lane goes before new ones. It takes its node down again, so it waits for its turn
-    // too. The chooser sees them all: one that is down may be what the others wait for.
+    // Retry failed lanes before new ones. A retry takes its node down again, so the chooser must approve it too. Offer
+    // it all failed lanes, since the others may be waiting for one whose node is down.
     const candidates = toRetry.length > 0 ? toRetry.map(({ node }) => node) : waiting
     const choice = await nextLane(drive, rolling, candidates, going)
     if ('start' in choice && mayStart()) {
@@ -80,7 +80,7 @@ function keepOnly<T>(list: T[], stays: (item: T) => boolean): void {
   for (let at = list.length - 1; at >= 0; at--) if (!stays(list[at] as T)) list.splice(at, 1)
 }
 
-/** A hold stops lanes that wait or have stopped, but not those that were started. */
+/** Sorts the unfinished lanes into queues. A hold excludes waiting and failed lanes, but not those in progress. */
 function queues(
   { lanes }: Rolling,
   state: RollingState,
@@ -100,7 +100,7 @@ function queues(
   return { underWay, toRetry, waiting }
 }
 
-/** A node that needed no work proves nothing about the work. */
+/** Nodes that needed no work don't count as canaries, since they prove nothing. */
 function isCanaryTime({ canaries, lanes }: Rolling, { finished, skipped, dropped }: RollingState): boolean {
   return finished - skipped < canaries && finished + dropped < lanes.length
 }
@@ -119,7 +119,7 @@ async function soak(drive: Drive, { id: part, soak }: Rolling): Promise<void> {
   if (!drive.stopping.aborted) await drive.record({ event: 'soaked', rolling: part })
 }
 
-/** A canary that fails ends the rolling, whatever the budget allows. */
+/** A failed canary ends the `rolling`, whatever the failure budget allows. */
 function isOverBudget({ budget }: Rolling, { stopped }: ActiveLanes): boolean {
   return stopped.length > budget.failures || stopped.some(({ canary }) => canary)
 }

@@ -1,4 +1,4 @@
-// Where runs are kept on the operator's machine, and which runs a cluster has.
+// Locates and lists a cluster's runs on the operator's machine.
 import { readdir } from 'node:fs/promises'
 import { homedir, userInfo } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ export function runsFolder(environment: { readonly XDG_STATE_HOME?: string | und
 }
 
 export function stateFolder({ XDG_STATE_HOME: set }: { readonly XDG_STATE_HOME?: string | undefined }): string {
-  // With an empty HOME this would be the current folder, which may be anybody's.
+  // Ignore an empty HOME, which would put the state in the current folder, and anybody may own that.
   const home = homedir().startsWith('/') ? homedir() : userInfo().homedir
   return join(set?.startsWith('/') ? set : join(home, '.local', 'state'), 'dcosctl')
 }
@@ -21,27 +21,27 @@ export function runFolder(runs: string, run: string): string {
   return join(runs, folderName(run))
 }
 
-/** Sorts by time, e.g. `2026-11-20T020000Z-7f3a`. `random`: four hexadecimal digits. */
+/** Returns a name that sorts by time, such as `2026-11-20T020000Z-7f3a`. `random` is four hexadecimal digits. */
 export function newRunName(now: Date, random: string): string {
   return `${now.toISOString().slice(0, 19).replaceAll(':', '')}Z-${random}`
 }
 
-/** A run that can't be read is listed too. */
+/** An entry in the list of runs. Runs that never began or can't be read are listed too. */
 export type ListedRun = { readonly run: string; readonly folder: string } & (
   | { readonly state: RunState; readonly startedAt: string; readonly lastAt: string }
   | { readonly neverBegan: true }
   | { readonly unreadable: unknown; readonly because: string }
 )
 
-/** Oldest first. */
+/** Returns all runs in the folder, oldest first. */
 export async function listRuns(runs: string): Promise<ListedRun[]> {
   const names = (await ifThere(readdir(runs))) ?? []
   return Promise.all(names.sort().map(name => readRun(runs, name)))
 }
 
 /**
- * The newest run that is paused or active, or can't be read. A backup that was killed does not
- * count: it can't be resumed.
+ * Returns the newest run that is paused, active or unreadable. A killed backup does not count, since it can't be
+ * resumed.
  */
 export async function latestUnfinished(runs: string): Promise<ListedRun | undefined> {
   return (await listRuns(runs)).findLast(isUnfinished)
@@ -68,7 +68,7 @@ function isUnfinished(listed: ListedRun): boolean {
   return plan.onFailure === 'pause' && (status.is === 'running' || status.is === 'paused')
 }
 
-/** Names come from outside; as a folder they must not lead elsewhere. */
+/** Escapes an untrusted name, so that it can't point outside the parent folder. */
 function folderName(name: string): string {
   return encodeURIComponent(name).replace(/^\.+$/, dots => '%2E'.repeat(dots.length))
 }

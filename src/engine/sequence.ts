@@ -1,4 +1,4 @@
-// Runs parts one after the other. What a during stops is always started again.
+// Runs parts one after the other. A service that a `during` stops is always started again.
 import { because } from '../base/errors.ts'
 import type { During, Gate, LanePart, Part } from '../plan/types.ts'
 import { contextOf, type Drive } from './driver.ts'
@@ -20,7 +20,7 @@ interface Gates {
   readonly gates: Gate[]
 }
 
-/** Gates that follow each other and must stay healthy for a while do so at the same time. */
+/** Groups consecutive gates that must stay healthy for a while, so that their waits overlap. */
 export function withGatesTogether<P extends Part>(parts: readonly P[]): readonly (P | Gates)[] {
   const grouped: (P | Gates)[] = []
   for (const part of parts) {
@@ -46,8 +46,7 @@ export function runPart(drive: Drive, part: LanePart | Gates): Promise<Stop | un
 }
 
 /**
- * Once something was stopped, the close runs: also after an error, a lost lock or an unwritable
- * journal.
+ * Once something was stopped, the `close` step always runs, even after an error, a lost lock or an unwritable journal.
  */
 async function doDuring(drive: Drive, during: During): Promise<Stop | undefined> {
   let stop: Stop | undefined
@@ -62,7 +61,7 @@ async function doDuring(drive: Drive, during: During): Promise<Stop | undefined>
   return leftDown ? { ...leftDown, reason: `${leftDown.reason}. Before that: ${stop.reason}` } : stop
 }
 
-/** Runs the close early, if it is needed. Returns a stop if that failed. */
+/** Runs the `close` step early if the `during` is open. Returns a stop if that fails. */
 export async function closeIfOpen(drive: Drive, during: During): Promise<Stop | undefined> {
   if (inPlan(drive.state.durings, during.id) !== 'open') return undefined
   return carryOut(drive, during, 'before its turn')
@@ -94,16 +93,15 @@ async function carryOut(
 }
 
 /**
- * Looks first only if everything inside has ended: a step still running could undo "in place" a
- * moment later.
- * In any other case it performs the close, which is the safe direction.
+ * Probes first only if all inner steps have ended, since a running one could undo an "in place" result a moment later.
+ * Otherwise performs the `close` step, which is the safe choice.
  */
 async function close(drive: Drive, { open, parts, close }: During): Promise<string> {
   const begun = [open, ...parts].flatMap(({ kind, id }) => {
     const { is, attempt } = kind === 'step' ? inPlan(drive.state.steps, id) : { is: 'not-started', attempt: 0 }
     return is === 'not-started' ? [] : [{ part: id, attempt }]
   })
-  const { signal } = new AbortController() // never aborted: always carried out
+  const { signal } = new AbortController() // never aborted, because the `close` step must always complete
   const context: StepContext = {
     ...contextOf(drive, close.id, signal),
     mustEndFirst: begun,

@@ -11,23 +11,25 @@ type StepState = (
   | { readonly is: 'failed'; readonly error: string }
   /** An operator has to say whether it is done (`run resolve`). */
   | { readonly is: 'in-doubt'; readonly reason: string }
-  /** An operator said that it is not done. It is looked at again, and performed unless in place. */
+  /** An operator said that the step is not done. It is probed again, and performed unless it is in place. */
   | { readonly is: 'resolved-not-done'; readonly by: string; readonly reason: string }
 ) & {
-  /** The current or next try, from 1. */
+  /** The number of the current or next attempt, from 1. */
   readonly attempt: number
-  /** An operator wants this try to repair what the last one left. */
+  /** Set if an operator wants this attempt to repair what the last one left. */
   readonly repairs?: true
 }
 
 interface GateState {
   readonly is: 'not-asked' | 'unwell' | 'passed'
   readonly verdict?: Verdict
-  /** Used once. */
+  /** An operator's override, which is used only once. */
   readonly override?: { readonly by: string; readonly reason: string }
 }
 
-/** `shut`: nothing is down. `open`: its open was started and its close is not done. */
+/**
+ * `shut` means that nothing is down. `open` means that the `open` step has started and the `close` step is not done.
+ */
 type DuringState = 'shut' | 'open' | 'finished'
 
 export type LaneState =
@@ -35,16 +37,16 @@ export type LaneState =
   | { readonly is: 'under-way'; readonly because: string }
   | { readonly is: 'finished'; readonly because: string }
   | { readonly is: 'stopped'; readonly because: string; readonly stop: Stop }
-  /** Its node has ceased to exist. */
+  /** The lane's node is gone for good. */
   | { readonly is: 'dropped'; readonly because: string }
 
 export interface RollingState {
   readonly lanes: ReadonlyMap<NodeName, LaneState>
   readonly soaked: boolean
-  /** In order. */
+  /** The nodes in the order in which they were chosen, each with the reason. */
   readonly choices: readonly { readonly node: NodeName; readonly because: string }[]
   readonly finished: number
-  /** Of the finished lanes, those that found all their steps done. */
+  /** The number of finished lanes that found all their steps already done. */
   readonly skipped: number
   readonly dropped: number
 }
@@ -59,10 +61,10 @@ export interface RunState {
   readonly run: string
   readonly plan: Plan
   readonly status: Status
-  /** In order. */
+  /** The processes that have executed this run, in order. */
   readonly drivers: readonly Driver[]
   readonly steps: ReadonlyMap<PartId, StepState>
-  /** The last name that a step has recorded. */
+  /** The last name that each step recorded with `recordName`. */
   readonly names: ReadonlyMap<PartId, string>
   readonly gates: ReadonlyMap<PartId, GateState>
   readonly durings: ReadonlyMap<PartId, DuringState>
@@ -72,7 +74,7 @@ export interface RunState {
   readonly dropped: ReadonlyMap<NodeName, string>
 }
 
-/** Call `hear` for each event in order; `state` is always current. */
+/** Call `applyEvent` for each event in order; `state` is always current. */
 export interface FollowedRun {
   readonly state: RunState
   hear(event: RunEvent): void
@@ -123,7 +125,7 @@ export function initialState({ run, plan, by }: Started): RunState {
   }
 }
 
-/** Leaves `from` as it is. Each event costs the same, however long the run. */
+/** Tracks a copy of `from`, which stays unchanged. Each event takes constant time, however long the run. */
 export function followRun(from: RunState): FollowedRun {
   const { run, plan } = from
   const steps = new Map(from.steps)
@@ -197,7 +199,7 @@ export function followRun(from: RunState): FollowedRun {
   }
 
   function hear(event: RunEvent): void {
-    // A lane may have been writing its own record while its node was dropped.
+    // Ignore late events of a lane whose node was dropped while it was writing them.
     if ('rolling' in event && 'node' in event && dropped.has(event.node)) return
     switch (event.event) {
       case 'run-started':
@@ -314,8 +316,8 @@ export function followRun(from: RunState): FollowedRun {
 }
 
 /**
- * `undefined` if there is no event: the run never started.
- * Throws if the first event is not `run-started`, or an event names a part that is not in the plan.
+ * Returns the state after these events, or `undefined` if there are none because the run never started. Throws if the
+ * first event is not `run-started`, or an event names a part that is not in the plan.
  */
 export function fold(events: readonly RunEvent[]): RunState | undefined {
   const [first, ...rest] = events

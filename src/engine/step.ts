@@ -1,4 +1,4 @@
-// Runs one step: looks whether it is done, journals its start, performs it.
+// Runs one step: checks whether it is already done, journals its start, and performs it.
 import { because, remedyOf } from '../base/errors.ts'
 import type { ActionData, PartId, Step } from '../plan/types.ts'
 import { pause, unlessAborted } from './countdown.ts'
@@ -11,7 +11,7 @@ import { gatesBefore } from './plan-parts.ts'
 import type { Look, Performer, Ports, StepContext } from './ports.ts'
 import { inPlan } from './state.ts'
 
-/** How long a performer may take to stop following a step, in milliseconds. */
+/** The time that an action handler gets to stop following a step after an abort. */
 const abortTimeoutMs = 10_000
 
 /**
@@ -32,7 +32,7 @@ export async function runStep(drive: Drive, step: Step): Promise<Stop | undefine
   }
 
   if (found.look === 'absent' && drive.underWay.delete(part)) {
-    // The resume took it for running, and has left out its gates.
+    // The resume assumed that this step was running and skipped its gates, so check them now.
     const gates = gatesBefore(drive.state.plan, part)
     return (await runUntilStop(drive, gates, gate => askGates(drive, [gate]))) ?? runStep(drive, step)
   }
@@ -58,7 +58,7 @@ export async function runStep(drive: Drive, step: Step): Promise<Stop | undefine
   return drive.halted(part) ?? (await performIt(drive, step))
 }
 
-/** `undefined` if the signal was aborted meanwhile. */
+/** Checks whether the step is already done. Returns `undefined` if the signal was aborted in the meantime. */
 export async function lookAt(
   drive: Drive,
   { id, action }: Step,
@@ -83,7 +83,7 @@ async function performIt(drive: Drive, { id: part, title, action }: Step): Promi
     return undefined
   } catch (error) {
     const halted = drive.halted(part)
-    if (halted && drive.leaving.aborted) return halted // a resume will look at it
+    if (halted && drive.leaving.aborted) return halted // a resume will probe the step again
     if (error instanceof StillRunning) return { part, why: 'step', reason: error.message, stillRuns: error.advice }
     if (error instanceof InDoubt) return inDoubt(part, error.message, error)
     await drive.record({ event: 'step-failed', part, error: because(error) })
@@ -100,8 +100,8 @@ export function perform(drive: Drive, action: ActionData, context: StepContext):
 }
 
 /**
- * When the operator leaves, the performer gets some time to stop following; then it is left alone
- * (`undefined`).
+ * If the operator detaches or the lock is lost, the handler gets some time to stop. After that it is abandoned, and
+ * this returns `undefined`.
  */
 async function followed<T>({ leaving, ports }: Drive, performing: Promise<T>): Promise<{ got: T } | undefined> {
   const ended = await unlessAborted(performing, leaving)
@@ -125,7 +125,7 @@ function inDoubt(
   reason: string,
   { canRepair, stillRuns }: Partial<Pick<InDoubt, 'canRepair' | 'stillRuns'>>,
 ): Stop {
-  // No answer helps as long as that step runs.
+  // Don't suggest `run resolve`: it can't help while that step is still running.
   if (stillRuns) return { part, why: 'in-doubt', reason, stillRuns }
   const answers = canRepair ? 'repair' : 'done|not-done'
   return {

@@ -1,5 +1,5 @@
-// Reads cron expressions of five fields, and refuses what not every cron understands.
-// Cron drops a whole file for one line that it can't read, and tells nobody.
+// Parses five-field cron expressions, and rejects syntax that not every cron understands. Cron silently drops a whole
+// file for one line that it can't read.
 import { Cron } from 'croner'
 
 export interface CronExpression {
@@ -8,7 +8,7 @@ export interface CronExpression {
   readonly hours: Field
   readonly days: Field
   readonly months: Field
-  /** 0 is Sunday; 7 of the text is 0 here. */
+  /** The days of the week. Sunday is 0, even if the text says 7. */
   readonly weekdays: Field
 }
 
@@ -72,11 +72,11 @@ export function parseCron(given: string): CronExpression {
   return expression
 }
 
-/** In the time zone of this machine. */
+/** Returns the next run times, in this machine's time zone. */
 export const nextRuns = ({ text }: { readonly text: string }, count: number, after: Date): readonly Date[] =>
   new Cron(text, { mode: '5-part', paused: true }).nextRuns(count, after)
 
-/** Newest first. */
+/** Returns the previous run times, newest first. */
 export const previousRuns = ({ text }: { readonly text: string }, count: number, before: Date): readonly Date[] =>
   new Cron(text, { mode: '5-part', paused: true }).previousRuns(count, before)
 

@@ -1,11 +1,14 @@
-// Parses JSON, also with comments, and knows the place of each value.
+// Parses JSON with optional comments, and records the position of each value.
 
 import type { LocatedText, Path, TextMistake } from './located-text.ts'
 import { deepestNesting } from './yaml-limits.ts'
 
 type Range = readonly [from: number, to: number]
 
-/** Of an object or a list. Few and flat lists, because a file may have millions of values. */
+/**
+ * The positions of the members of an object or array. They are kept in a few flat arrays, because a file may have
+ * millions of values.
+ */
 interface Places {
   readonly names: string[]
   readonly nameStarts: number[]
@@ -23,7 +26,7 @@ class NotJson extends Error {
   }
 }
 
-/** Much faster than the YAML parser, which takes minutes for a few megabytes. */
+/** Parses JSON much faster than the YAML parser, which takes minutes for a few megabytes. */
 export function locatedJson(text: string): LocatedText | { readonly mistakes: readonly TextMistake[] } {
   const reader = new Reader(text)
   try {
@@ -43,7 +46,7 @@ class Reader {
     this.#text = text
   }
 
-  /** As the only item of a list. */
+  /** Reads the whole text, and returns its value wrapped in a one-element array. */
   readAll(): readonly [unknown] {
     const root = noPlaces()
     const all = [this.#readPlaced(root, 0)] as const
@@ -149,11 +152,11 @@ class Reader {
 }
 
 const mayBeIgnored = /[\s\uFEFF/#]/
-/** One at a time: millions of them would exhaust the stack. */
+/** Matches one run of whitespace or one comment. Matching millions of them at once would exhaust the stack. */
 const ignored = /[\s\uFEFF]+|\/\/[^\n]*|\/\*[\s\S]*?\*\/|#[^\n]*/y
 const word = /[^\s,:[\]{}"]+|[\s\S]?/y
 
-/** -1 if there is none. */
+/** Returns the index of the closing quote, or -1 if there is none. */
 function closingQuote(text: string, from: number): number {
   for (let at = text.indexOf('"', from + 1); at >= 0; at = text.indexOf('"', at + 1)) {
     let escapes = 0
@@ -192,7 +195,7 @@ function locate(text: string, all: readonly [unknown], places: ReadonlyMap<unkno
     indexes.set(within, index)
     return index.get(key) ?? -1
   }
-  /** One for each part of the path, up to the first that is not there. */
+  /** Returns the position of each path segment, stopping at the first that does not exist. */
   const placesOn = (path: Path): readonly Place[] => {
     const found: Place[] = []
     let within: unknown = all

@@ -1,4 +1,4 @@
-// Parses YAML or JSON, and tells the line of each value.
+// Parses YAML or JSON, and records the line of each value.
 
 import { Document, isMap, isScalar, LineCounter, parseAllDocuments, parseDocument, visit } from 'yaml'
 import { withOddSpaces } from './odd-spaces.ts'
@@ -10,9 +10,9 @@ type Range = readonly [from: number, to: number]
 
 export interface LocatedText {
   readonly value: unknown
-  /** The line of the key, or of the nearest parent if there is none. */
+  /** Returns the line of the key or, if it does not exist, of its nearest parent. */
   lineOf(path: Path): number
-  /** From the value's first character to behind its last; undefined where there is none. */
+  /** Returns the value's start offset and exclusive end offset, or undefined if it does not exist. */
   rangeOf(path: Path): Range | undefined
   nameRangeOf(path: Path): Range | undefined
 }
@@ -26,7 +26,7 @@ type Parsed = LocatedText | { readonly mistakes: readonly TextMistake[] }
 
 const options = { prettyErrors: false, uniqueKeys: false }
 
-/** One document, without merge keys. */
+/** Parses a single document, without support for merge keys. */
 export const locatedText = (text: string): Parsed =>
   withLines(lineCounter => {
     const document = parseDocument(text, { ...options, lineCounter })
@@ -36,7 +36,7 @@ export const locatedText = (text: string): Parsed =>
       : locate(document, document.toJS(), lineCounter)
   })
 
-/** With merge keys. Several documents are read as a list. */
+/** Parses YAML with support for merge keys. Several documents are returned as a list. */
 export const locatedDocuments = (text: string): Parsed =>
   withLines(lineCounter => {
     const documents: readonly Document[] = parseAllDocuments(text, { ...options, lineCounter, merge: true })
@@ -62,12 +62,12 @@ function withLines(parse: (lines: LineCounter) => Parsed): Parsed {
     if (error instanceof YamlMistake) return { mistakes: [{ line: lines.linePos(error.at).line, says: error.message }] }
     if (error instanceof RangeError) return { mistakes: [{ line: 1, says: nestedTooDeeply }] }
     if (!(error instanceof ReferenceError)) throw error
-    // Aliases of aliases: a few lines can stand for billions.
+    // With aliases of aliases, a few lines can expand to billions of values.
     return { mistakes: [{ line: 1, says: error.message.startsWith('Excessive') ? tooManyAliases : error.message }] }
   }
 }
 
-/** Where an odd space was meant as indentation or after a colon, and has become part of a word. */
+/** Returns the offsets at which a Unicode space, meant as indentation or after a colon, has become part of a word. */
 function misreadSpaces(document: Document): readonly number[] {
   const found: number[] = []
   visit(document, {
@@ -84,7 +84,7 @@ const ownWords: Readonly<Record<string, string>> = {
 }
 
 function mistakesIn(document: Document, lines: LineCounter): readonly TextMistake[] {
-  // After a tab, the parser finds mistakes that are none.
+  // After a tab, the parser reports spurious errors, so show only the tabs.
   const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT')
   return [
     ...(tabs.length > 0 ? tabs : document.errors).map(({ pos, code, message }) => ({
@@ -143,7 +143,7 @@ const rangeOfNode = (node: unknown): Range | undefined =>
     ? [Number(node.range[0]), Number(node.range[1])]
     : undefined
 
-/** `container.docker.image`, `env["my.name"]`, `masters[0].address`. */
+/** Formats a path such as `container.docker.image`, `env["my.name"]` or `masters[0].address`. */
 export const sayPath = (path: Path): string =>
   path
     .map((key, index) => {

@@ -1,9 +1,9 @@
-// Finds spaces that look normal and are not, as they come from web pages and chats.
+// Finds Unicode spaces that look like normal ones, as they get pasted from web pages and chats.
 
 const oddSpace = /[\u00a0\u2000-\u200b\u202f\u2060\u3000]/
 const quotedOrComment = /"[^"]*"|'[^']*'|(?:^| )#.*/g
 
-/** For YAML or JSON that has mistakes. In quotes and comments, such spaces do no harm. */
+/** Finds such spaces in YAML or JSON that failed to parse. They are harmless in quotes and comments. */
 function oddSpaces(text: string): readonly { readonly line: number; readonly says: string }[] {
   if (!oddSpace.test(text)) return []
   return text.split('\n').flatMap((line, index) => {
@@ -19,7 +19,7 @@ function oddSpaces(text: string): readonly { readonly line: number; readonly say
   })
 }
 
-/** An odd space confuses the parser about its line and the next one. Those messages help nobody. */
+/** Reports Unicode spaces, and drops the parser's misleading errors for the same line and the next. */
 export function withOddSpaces<T extends { readonly line: number }>(
   text: string,
   mistakes: readonly T[],

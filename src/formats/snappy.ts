@@ -1,6 +1,6 @@
 // Decompresses a raw Snappy block (google/snappy format_description.txt).
 
-/** `offset` counts compressed bytes. */
+/** Thrown for a damaged block. `offset` refers to the compressed bytes. */
 export class SnappyDamage extends Error {
   readonly offset: number
 
@@ -15,9 +15,8 @@ export class SnappyDamage extends Error {
 const manyBytes = 32
 
 /**
- * `limit` is checked before memory is allocated.
- * @throws SnappyDamage if the block is cut off, points outside itself, or has another size than it
- * claims
+ * Decompresses a block. Its size is checked against `limit` before memory is allocated.
+ * @throws SnappyDamage if the block is truncated, points outside itself, or has a different size than it claims
  */
 export function decodeSnappy(block: Uint8Array, limit: number): Uint8Array {
   const { size, start } = claimedSize(block)

@@ -11,20 +11,20 @@ import { sshNumber, sshReader, sshString } from './ssh-wire.ts'
 
 const keyType = 'ssh-ed25519'
 
-/** The private half stays in Node's crypto and is never printed. */
+/** An ed25519 key pair. The private key stays inside Node's crypto module and is never printed. */
 export interface PrivateSshKey {
   readonly privateKey: KeyObject
-  /** In SSH wire format. */
+  /** The public key, in SSH wire format. */
   readonly publicKey: Buffer
   readonly comment: string
 }
 
-/** As `ssh-keygen -l` prints it. */
+/** Returns the key's fingerprint as `ssh-keygen -l` prints it. */
 export function fingerprint(publicKey: Uint8Array): string {
   return `SHA256:${createHash('sha256').update(publicKey).digest('base64').replace(/=+$/, '')}`
 }
 
-/** `ssh-ed25519 AAAA…`, as in a `.pub` file. */
+/** Formats a key as in a `.pub` file: `ssh-ed25519 AAAA…`. */
 export const publicKeyText = (publicKey: Uint8Array): string =>
   `${keyType} ${Buffer.from(publicKey).toString('base64')}`
 
@@ -53,7 +53,7 @@ function halvesOf(key: KeyObject): { readonly seed: Buffer; readonly x: Buffer }
 const [begin, end] = ['-----BEGIN OPENSSH PRIVATE KEY-----', '-----END OPENSSH PRIVATE KEY-----']
 const magic = Buffer.from('openssh-key-v1\0')
 
-/** Without a passphrase (openssh PROTOCOL.key). */
+/** Formats a private key file without a passphrase (openssh PROTOCOL.key). */
 export function privateKeyFile({ privateKey, publicKey, comment }: PrivateSshKey): string {
   const { seed, x } = halvesOf(privateKey)
   const check = randomBytes(4)
@@ -71,7 +71,7 @@ export function privateKeyFile({ privateKey, publicKey, comment }: PrivateSshKey
 /** OpenSSH breaks Base64 after 70 characters. */
 export const base64Lines = (bytes: Buffer): string => bytes.toString('base64').replaceAll(/.{70}(?=.)/g, '$&\n')
 
-/** @throws Error, which never contains any part of the key */
+/** Parses an OpenSSH private key. @throws Error, whose message never contains any part of the key */
 export function readPrivateKey(text: string): PrivateSshKey {
   const [, base64] = new RegExp(`^${begin}\n([A-Za-z0-9+/=\n]+)\n${end}\n*$`).exec(text) ?? []
   if (base64 === undefined) throw new Error('it is not a private key of OpenSSH')

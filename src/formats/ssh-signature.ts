@@ -7,7 +7,7 @@ const magic = Buffer.from('SSHSIG')
 const version = 1
 const [begin, end] = ['-----BEGIN SSH SIGNATURE-----', '-----END SSH SIGNATURE-----']
 const signatureType = 'ssh-ed25519'
-/** Those that ssh-keygen accepts. */
+/** The hash algorithms that ssh-keygen accepts. */
 const digests = ['sha512', 'sha256']
 
 /** The namespace says what a signature is for, so that it can't be used for anything else. */
@@ -27,7 +27,8 @@ export function sshSignature(message: Uint8Array, namespace: string, key: Privat
 }
 
 /**
- * Returns the key in wire format. The caller decides whether to trust it.
+ * Verifies a signature, and returns the signer's public key in wire format. The caller decides whether to trust that
+ * key.
  * @throws Error if it is not a signature of this message for this namespace
  */
 export function signingKey(message: Uint8Array, namespace: string, signature: string): Buffer {

@@ -14,12 +14,15 @@ const typeAt = 156
 export async function* tarEntries(tar: AsyncIterable<unknown>) {
   const entries = extract()
   const fed = pipeline(toItsEnd(tar), entries)
-  fed.catch(() => {}) // its reader gets the error; awaited below
+  fed.catch(() => {}) // The reader of the entries gets the error, and the promise is awaited below.
   yield* entries
   await fed
 }
 
-/** tar-stream accepts a tar that stops between two files, which is where a connection may drop. */
+/**
+ * Passes the stream through, and throws if its end marker is missing. tar-stream accepts a tar that stops between two
+ * files, which is where a connection may drop.
+ */
 async function* toItsEnd(pieces: AsyncIterable<unknown>): AsyncGenerator<Uint8Array> {
   const end = new TarEnd()
   for await (const piece of pieces) {
@@ -61,8 +64,8 @@ class TarEnd {
 }
 
 /**
- * Octal, or binary with the highest bit set for more than 8 GiB (GNU tar). Links, devices and
- * folders have no bytes.
+ * Returns an entry's size, which is octal or, above 8 GiB, binary with the highest bit set (GNU tar). Links, devices
+ * and folders have no content.
  */
 function sizeIn(header: Buffer): number {
   const type = header[typeAt] ?? 0

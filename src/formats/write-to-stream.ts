@@ -1,9 +1,7 @@
-// Writes to a stream and waits.
+// Writes to a stream and waits until the write is done.
 import type { Writable } from 'node:stream'
 
-/**
- * Resolves once the memory of the piece may be used again; false if the stream was closed instead.
- */
+/** Resolves with true once the chunk's memory may be reused, or with false if the stream was closed instead. */
 export const writeAndWait = (into: Writable, piece: Uint8Array): Promise<boolean> =>
   new Promise(resolve => {
     const closed = () => resolve(false)

@@ -1,18 +1,18 @@
-// Finds what is wrong with aliases and merge keys, before they are expanded.
+// Validates YAML aliases and merge keys before they are expanded.
 import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, type Node } from 'yaml'
 
-/** Levels. More would exhaust the stack of everything that walks through the value. */
+/** Deeper nesting would exhaust the stack of any code that walks the value. */
 export const deepestNesting = 200
 
 export const nestedTooDeeply = 'it is nested too deeply'
 export const tooManyAliases = 'its aliases stand for too many values'
 
 const mostValues = 2_000_000
-/** The parser searches the document for each alias, so one counts as many values. */
+/** The parser searches the whole document for each alias, so an alias counts as this many values. */
 const costOfAlias = 200
 
 export class YamlMistake extends Error {
-  /** Characters from the start. */
+  /** The offset in characters from the start of the text. */
   readonly at: number
   constructor(node: Node, says: string) {
     super(says)
@@ -20,7 +20,7 @@ export class YamlMistake extends Error {
   }
 }
 
-/** Takes the contents of all documents of a file. @throws YamlMistake */
+/** Checks the contents of all documents in a file against the limits. @throws YamlMistake */
 export function checkExpansion(contents: readonly unknown[]): void {
   const anchors = new Map<string, Node>()
   const targets = new Map<Node, Node | undefined>()

@@ -1,4 +1,4 @@
-// One verdict from what each node answered.
+// Combines the answers of several nodes into one check result.
 
 import type { Complaint } from '../base/complaint.ts'
 import { type Severity, worstFirst } from '../base/severity.ts'
@@ -9,7 +9,7 @@ import type { Finding } from './health-check.ts'
 import type { OfNode } from './observed.ts'
 
 interface Words {
-  /** What to say if no node has a problem. */
+  /** The text to report if no node has a problem. */
   readonly saw: string
   readonly wanted: string
   readonly remedy: string
@@ -22,7 +22,10 @@ interface Wrong {
   readonly isUnknown?: boolean
 }
 
-/** A node that did not answer counts as a complaint: nobody knows how it is. The same complaint is made once. */
+/**
+ * Combines the answers into one finding, grouping identical problems. A node that didn't answer counts as a problem,
+ * because its state is unknown.
+ */
 export function combineAnswers<T>(
   answers: readonly OfNode<T>[],
   { saw, wanted, remedy }: Words,
@@ -47,7 +50,7 @@ export function combineAnswers<T>(
 const withoutName = ({ node, trouble }: { readonly node: string; readonly trouble: string }): string =>
   trouble.startsWith(`${node} `) ? trouble.slice(node.length + 1) : trouble
 
-/** The worst of them counts, and none is worse than the check itself. */
+/** Returns the worst severity. Undefined stands for the check's own severity, which is the upper limit. */
 function worstOf(severities: readonly (Severity | undefined)[]): Pick<Finding, 'severity'> {
   const mild = severities.flatMap(severity => severity ?? [])
   const [worst] = mild.toSorted(worstFirst)
@@ -55,8 +58,8 @@ function worstOf(severities: readonly (Severity | undefined)[]): Pick<Finding, '
 }
 
 /**
- * For checks that would all repeat that one node is down, which others say already. Those that answer are judged.
- * @param next what says why, where none answers
+ * Evaluates only the nodes that answered, so that not every check repeats that a node is down.
+ * @param next the suggestion to show if no node answers
  */
 export function onAnswering<T>(
   answers: readonly OfNode<T>[],
@@ -87,6 +90,6 @@ export function onAnswering<T>(
 export const valuesOf = <T>(answers: readonly OfNode<T>[]): readonly T[] =>
   answers.flatMap(answer => ('value' in answer ? [answer.value] : []))
 
-/** Numbers of the Mesos master that leads: those of the others are 0. */
+/** Returns the metrics of the leading Mesos master. Those of the other masters are 0. */
 export const leaderOf = (answers: readonly OfNode<Metrics>[]): Metrics | undefined =>
   valuesOf(answers).find(metrics => metrics['master/elected'] === 1)

@@ -1,4 +1,4 @@
-// Asks the same thing again and again. A slow answer holds up nobody, and the last one is kept with its time.
+// Repeatable queries that don't block on a slow answer, and cache the last answer with its time.
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { because } from '../base/errors.ts'
@@ -17,11 +17,11 @@ import { WaitsForQuorum, ZooKeeperDown } from '../cluster/discovery/zookeeper-se
 import { StoreError } from '../store/store.ts'
 import type { Answer } from './cluster-status.ts'
 
-/** Milliseconds. */
+/** The timing of a cached query, in milliseconds. */
 interface Pace {
-  /** How long one round waits for an answer. Later rounds get it then. */
+  /** How long one call waits for an answer. A later call picks up an answer that arrives late. */
   readonly timeoutMs: number
-  /** For how long an answer is good enough. */
+  /** How long a cached answer is reused before the query runs again. */
   readonly maxAgeMs: number
 }
 
@@ -49,13 +49,13 @@ export function askAgain<T, About extends unknown[] = []>(
     underWay ??= ask(now, about)
     const answer = await inTime(underWay, timeoutMs)
     if (answer && 'value' in answer) return answer
-    // A store that always takes ten seconds is no trouble.
+    // Keep using the cached value for a while: a store that always takes ten seconds is not a failure.
     if (!answer && last && failure === undefined && age < maxAgeMs + 3 * timeoutMs) return { value: last.value }
     return { ...(answer ?? failure ?? pending), ...(last ? { last } : {}) }
   }
 }
 
-/** Asks once. The first caller waits for the answer; later ones get what there is. */
+/** Runs the query only once. The first caller waits for it; later callers get the answer or `pending`. */
 export function askOnce<T, About extends unknown[] = []>(
   question: (...about: About) => Promise<T>,
 ): AskAgain<T, About> {

@@ -1,4 +1,4 @@
-// Whether backups would survive the loss of the cluster, and a slip of the hand.
+// Checks whether backups would survive the loss of the cluster, or an accidental deletion.
 
 import { statfs } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
@@ -7,12 +7,15 @@ import type { World } from '../cluster/context/world.ts'
 import type { Verdict } from '../plan/types.ts'
 import { guardFor } from '../store/directory-silence.ts'
 
-/** Of file systems that are on another machine (linux/magic.h): NFS, SMB, CIFS, Ceph, AFS; FUSE as a rule. */
+/** Magic numbers of remote file systems (linux/magic.h): NFS, SMB, CIFS, Ceph, AFS, and FUSE (usually remote). */
 const remote: readonly number[] = [0x6969, 0xfe534d42, 0xff534d42, 0x00c36400, 0x5346414f, 0x65735546]
 
 type Place = Pick<Verdict, 'saw' | 'remedy'>
 
-/** There is a remedy unless one store is safe. @throws DcosctlError if there is no store; StoreError if one does not answer */
+/**
+ * Describes how safe the stores are, with a suggestion unless at least one is safe.
+ * @throws DcosctlError if there is no store; StoreError if one does not answer
+ */
 export async function backupPlace(world: World): Promise<Place> {
   const places = await Promise.all(storeNames(world).map(name => placeOf(inStore(world, name))))
   const saw = places.map(place => place.saw).join('; ')
@@ -34,7 +37,7 @@ async function placeOf(world: World): Promise<Place> {
     if (stays) return { saw: stays.says, remedy: 'allow s3:GetBucketVersioning to the key of dcosctl' }
     return { saw: `${store.where} keeps no versions`, remedy: 'switch on versioning for the bucket' }
   }
-  for await (const _ of store.list(`${world.file.cluster.name}/`)) break // It fails if the directory is gone.
+  for await (const _ of store.list(`${world.file.cluster.name}/`)) break // Listing fails if the directory is gone.
   const own = Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address))
   const known = [...[...world.nodes.values()].map(({ address }) => address), ...Object.keys(nodes)]
   const isNode = known.some(address => own.includes(address))

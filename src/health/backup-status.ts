@@ -1,4 +1,4 @@
-// What `dcosctl status` says about backups and their schedule.
+// Collects and formats the backup and schedule sections of `dcosctl status`.
 
 import { sayLimits } from '../backup/read/restorable-text.ts'
 import { textColumns, wrap } from '../base/text/wrap.ts'
@@ -14,7 +14,7 @@ import { findEarlier, findNewestGood } from '../store/newest-good.ts'
 import { figuresIn, findLosses, shrinking } from '../store/shrunk.ts'
 import { backedUpTree } from './tree-size.ts'
 
-/** Lost apps are restored through Marathon, or as its znodes if all are gone. */
+/** True if the backup can restore lost apps both through Marathon and as znodes (needed if all apps are gone). */
 const appRestores = ['marathon', 'path'] as const
 type AppRestore = (typeof appRestores)[number]
 
@@ -22,16 +22,16 @@ export interface BackupStatus {
   readonly newest: {
     readonly backup: string
     readonly finished: string
-    /** The host that took it. */
+    /** The host that took the backup. */
     readonly host: string
-    /** What can't be restored from it into the current cluster, a sentence each. */
+    /** The parts of the backup that can't be restored into the current cluster, one sentence each. */
     readonly limits: readonly string[]
-    /** Whether a new backup would have no such limits. During an upgrade it would have more. */
+    /** True if a new backup would not have these limits. False during an upgrade, when it would have more. */
     readonly isOutdated: boolean
     readonly znodes?: number | undefined
     readonly zxid?: string | undefined
   } | null
-  /** If the newest has far less in it than the one before. */
+  /** Set if the newest backup contains far less than the one before it. */
   readonly shrunk?: { readonly before: string; readonly says: string } | undefined
   /** The number of apps in the newest backup, preferably a good one. */
   readonly apps: {
@@ -40,21 +40,24 @@ export interface BackupStatus {
     /** The restores of apps that this backup would refuse, if there are any. */
     readonly cannotRestore?: readonly AppRestore[]
   } | null
-  /** The same of the good one before it. */
+  /** The number of apps in the good backup before that one. */
   readonly appsBefore?: { readonly backup: string; readonly count: number } | null
-  /** If there is none in a bucket that keeps old versions. */
+  /** A hint about deleted backups, set if a versioned bucket has no good backup. */
   readonly deletedHint?: DeletedBackupsHint | undefined
   /** Newer backups that don't count, and why. */
   readonly passedOver: readonly {
     readonly backup: string
     readonly why: string
     readonly details?: string
-    /** All of its data is intact and trusted. */
+    /** True if all of the backup's data is intact and trusted. */
     readonly isRestorable?: true
   }[]
 }
 
-/** Reads only manifests and verification records. @param versions of DC/OS on the masters */
+/**
+ * Returns the backup status, reading only manifests and verification records.
+ * @param versions the DC/OS versions on the masters
+ */
 export async function backupStatus(world: World, versions: Promise<readonly string[]>): Promise<BackupStatus> {
   const catalog = await catalogOf(world)
   const { newest, passedOver } = await findNewestGood(catalog)
@@ -88,7 +91,7 @@ export async function backupStatus(world: World, versions: Promise<readonly stri
 const findRefused = (backup: AssessedBackup): readonly AppRestore[] =>
   appRestores.filter(what => !mayRestore(backup, what))
 
-/** Of the first that has Marathon's. */
+/** Returns the app count of the first backup that contains Marathon's apps. */
 function appsIn(backups: readonly AssessedBackup[]): BackupStatus['apps'] {
   for (const one of backups) {
     const count = figuresIn(one.manifest).get('apps')
@@ -119,7 +122,7 @@ export function sayBackups({ newest, passedOver, deletedHint }: BackupStatus, no
   ]
 }
 
-/** Null if none is scheduled on this host. */
+/** The backup schedule on this host and its problems, or null if there is none. */
 export type Nightly = {
   readonly cron: string
   readonly problems: readonly string[]
@@ -141,6 +144,6 @@ export function sayNightly(nightly: Nightly): readonly string[] {
   return [`scheduled on this host, but ${problems.join('; ')}`]
 }
 
-/** A name, and a paragraph beside it. */
+/** Formats a label with a wrapped, indented paragraph beside it. */
 export const paragraph = (name: string, lines: readonly string[]): readonly string[] =>
   lines.flatMap((line, at) => wrap((at === 0 ? name : '').padEnd(9) + line, textColumns, ' '.repeat(9)))

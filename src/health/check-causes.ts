@@ -1,4 +1,4 @@
-// Looks for the causes of what `dcosctl check` finds, and marks each failed check with its cause.
+// Diagnoses the failures that `dcosctl check` finds, and marks each failed check with its cause.
 
 import type { World } from '../cluster/context/world.ts'
 import { deploymentStuck } from './causes/apps.ts'
@@ -8,7 +8,7 @@ import type { CheckResult } from './check.ts'
 import type { Cause } from './cluster-status.ts'
 import type { HealthCheck } from './health-check.ts'
 
-/** The kinds of symptoms that each basic check sees. */
+/** The kinds of symptoms that each basic check detects. */
 const sees: Readonly<Record<string, readonly string[]>> = {
   'all-serving': ['zookeeper'],
   'zookeeper-quorum': ['zookeeper'],
@@ -24,7 +24,7 @@ interface Explained {
   readonly causes: readonly Cause[]
 }
 
-/** The search begins at the first failure, beside the other checks. A healthy cluster is not searched. */
+/** Runs the checks, and starts the diagnosis in parallel at the first failure. A healthy cluster is not diagnosed. */
 export async function withCauses(
   world: World,
   asked: readonly HealthCheck[],
@@ -45,7 +45,7 @@ export async function withCauses(
   const checks = await run(asked.map(watched))
   if ([...(world.atLogin?.values() ?? [])].some(({ status }) => status.hasFullDisk)) begin()
   const hasFailed = checks.some(({ id, healthy }) => !healthy && id in sees)
-  // Of what has no cause, the checks say more.
+  // Drop the catch-all for unexplained symptoms: the failed checks describe those better.
   const causes = ((await search) ?? []).filter(({ id }) =>
     hasFailed ? id !== unexplained.id : fullDiskCauses.includes(id),
   )

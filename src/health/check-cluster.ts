@@ -34,29 +34,33 @@ interface CheckFlags extends ConfigFlag {
   readonly all: boolean
   readonly record: boolean
   readonly since: string | undefined
-  /** Undefined if it was not typed. */
+  /** Undefined if --fail-on was not passed. */
   readonly failOn: Severity | undefined
   readonly format: 'text' | 'prometheus' | 'junit'
   readonly scriptUrl: string | undefined
   readonly colours: boolean
 }
 
-/** Checks are explained without a cluster file, too. */
+/** Returns the kind of cluster in the cluster file, or undefined if it can't be loaded: --explain works without one. */
 export const kindInFile = ({ config }: ConfigFlag): Promise<ClusterFile['kind']> =>
   loadClusterFile(clusterFilePlaces(config, process.env, process.cwd())).then(
     ({ file }) => file.kind,
     () => undefined,
   )
 
-/** @throws DcosctlError USAGE */
+/**
+ * Runs the selected health checks and returns the report.
+ * @throws DcosctlError USAGE
+ */
 export async function checkCluster(flags: CheckFlags): Promise<Report<ReturnType<typeof checkJson>>> {
   const { name, all, format, colours } = flags
   const loading = loadConfig(flags)
-  // A wrong name is reported before a missing file.
+  // Report an unknown check name before a missing cluster file.
   const kind = (await loading.catch(() => undefined))?.kind
   const chosen = selectChecks(name, all, flags.since !== undefined, kind)
   const hasBasics = chosen.some(({ isBasic }) => isBasic)
-  // Scripts wait with `until dcosctl check one-version`: a basic check that is named fails whatever its severity.
+  // A basic check that is run by name fails at any severity, because scripts wait with `until dcosctl check
+  // one-version`.
   const failOn = flags.failOn ?? (name !== undefined && hasBasics ? 'note' : 'error')
   return withWorldOf(await loading, async opened => {
     const world = all ? opened : withoutSecondTries(opened)
@@ -80,7 +84,7 @@ export async function checkCluster(flags: CheckFlags): Promise<Report<ReturnType
     const open = checks.filter(({ cause }) => isDcos && cause === undefined)
     const [advice, reason] = await Promise.all([rebuildAdvice(world, open), sayStrictMode(world, open)])
     const ending = checkFailure(cluster.name, checks, failOn, advice, reason, causes)
-    // While the cluster is in trouble, nobody waits for a store.
+    // If checks failed, wait only a second for the backup store.
     const silent = await (ending ? Promise.race([silentFailures, pause(1000, [], { ref: false })]) : silentFailures)
     const pages = {
       prometheus: () => checkMetrics(cluster, checks, gauges),
@@ -101,7 +105,10 @@ export async function checkCluster(flags: CheckFlags): Promise<Report<ReturnType
   })
 }
 
-/** @throws DcosctlError USAGE */
+/**
+ * Runs `dcosctl check --before upgrade`.
+ * @throws DcosctlError USAGE
+ */
 export async function checkBefore(flags: CheckFlags): ReturnType<typeof checkBeforeUpgrade> {
   if (flags.name !== undefined || flags.format !== 'text')
     throw wrongUsage(

@@ -16,32 +16,32 @@ import type { Category, Finding, HealthCheck } from './health-check.ts'
 import { type Observed, observe, type Past } from './observed.ts'
 import { lastLook, type WaitForNextLook } from './second-look.ts'
 
-/** What `check --json` prints for each check; scripts rely on the names. */
+/** The result of one check, as `check --json` prints it. Scripts rely on the field names. */
 export interface CheckResult extends Omit<Verdict, 'well' | 'remedy'> {
   readonly id: string
   readonly title: string
   readonly category: Category
   readonly severity: Severity
   readonly healthy: boolean
-  /** What to do; null if nothing is wrong, or if nobody knows. */
+  /** The suggested fix; null if nothing is wrong or no fix is known. */
   readonly remedy: string | null
-  /** The points of a `remedy` that has several. */
+  /** The separate steps of `remedy`, if it has several. */
   readonly next?: readonly string[]
-  /** The id of the cause that explains why it failed. */
+  /** The id of the cause that explains the failure. */
   readonly cause?: string
   readonly source: string
   readonly seconds: number
 }
 
-/** Milliseconds for one check: a minute, and three seconds for each batch of nodes. */
+/** Returns the timeout for one check: a minute, plus three seconds for each batch of nodes. */
 export const checkTimeoutMs = (nodes: number): number => 60_000 + Math.floor(nodes / nodesAtOnce) * 3_000
 
 export interface History extends Past {
-  /** Saves or prints numbers of what the checks saw. */
+  /** Saves or prints the metrics that the checks collected. */
   readonly keep?: (seen: Observed) => Promise<void>
 }
 
-/** Asks these, in this order. */
+/** Runs the given checks in parallel and returns their results in the same order. */
 export async function runHealthChecks(
   world: World,
   checks: readonly HealthCheck[],
@@ -49,7 +49,7 @@ export async function runHealthChecks(
   wait?: WaitForNextLook,
 ): Promise<readonly CheckResult[]> {
   useAnswersAgain(world)
-  // Agents that nobody can list, since no master leads, are not asked either.
+  // Without a leading master the agents can't be listed, so they are not checked.
   const agents = isEnsemble(world) ? [] : await discoverAgents(world).catch(() => [])
   const requested = checks.map(({ onRequest }) => onRequest?.timeoutMs ?? 0)
   const timeoutMs = Math.max(checkTimeoutMs(masterNames(world).length + agents.length), ...requested)
@@ -77,7 +77,7 @@ export async function runHealthChecks(
   return asked
 }
 
-/** A check that throws or takes too long has failed, with the reason. */
+/** Waits for a check's finding. An exception or a timeout becomes a failed finding with the reason. */
 async function answerOf(asked: Promise<Finding>, signal: AbortSignal): Promise<Finding> {
   try {
     const answer = await unlessAborted(asked, signal)
@@ -90,7 +90,10 @@ async function answerOf(asked: Promise<Finding>, signal: AbortSignal): Promise<F
   }
 }
 
-/** @throws DcosctlError USAGE for a name that is none. */
+/**
+ * Returns the checks to run for the given name and flags.
+ * @throws DcosctlError USAGE if no check has that name.
+ */
 export function selectChecks(
   name: string | undefined,
   all: boolean,

@@ -1,4 +1,4 @@
-// What `dcosctl status` knows of a cluster.
+// The types of the data that `dcosctl status` collects about a cluster.
 
 import type { StoreState } from '../backup/copy/store-states.ts'
 import type { MasterHealth } from '../clients/mesos/master.ts'
@@ -10,26 +10,26 @@ import type { NodeName } from '../plan/types.ts'
 import type { BackupStatus, Nightly } from './backup-status.ts'
 import type { StuckDeployment } from './stuck-deployments.ts'
 
-/** What was asked, or why it is not known now, with what was known before. */
+/** A query's value, or the reason it is unavailable together with the last known value. */
 export type Answer<T> =
   | { readonly value: T }
   | {
       readonly trouble: string
-      /** That is sure. Otherwise it may be well, and only nobody can ask it. */
+      /** True if the service is certainly down. Otherwise it may be healthy but unreachable. */
       readonly isDown?: true
       readonly remedy?: string
-      /** It may still come. */
+      /** True if the answer may still arrive. */
       readonly isPending?: true
-      /** The service took the question, and gave no answer. */
+      /** True if the service accepted the request but didn't respond. */
       readonly isSilent?: true
-      /** A ZooKeeper server that runs, and only lacks the others. */
+      /** True if a ZooKeeper server is running but has no quorum. */
       readonly lacksQuorum?: true
-      /** What to do, if the login or sudo failed. */
+      /** Suggested fixes, set if the login or sudo failed. */
       readonly noLogin?: readonly string[]
       readonly last?: { readonly value: T; readonly at: Date }
     }
 
-/** What is known now. */
+/** Returns the query's value, or undefined if the query failed or is pending. */
 export const knownNow = <T>(answer: Answer<T>): T | undefined => ('value' in answer ? answer.value : undefined)
 
 export interface MasterRow {
@@ -46,17 +46,17 @@ export interface MasterRow {
 export interface Agents {
   readonly active: number
   readonly inactive: readonly NodeName[]
-  /** Of those, the ones that are active under another id. */
+  /** The `inactive` agents that are active under another id. */
   readonly twice?: readonly NodeName[]
-  /** Drained or deactivated by somebody. */
+  /** Agents that an operator drained or deactivated. */
   readonly deactivated: readonly { readonly name: NodeName; readonly standing: AgentStanding }[]
-  /** Those that Mesos has given up, and the ids of agents whose disk was wiped. */
+  /** Agents that Mesos marked unreachable, including the old ids of agents whose disk was wiped. */
   readonly unreachable: readonly UnreachableAgent[]
-  /** Why Mesos refuses agents that run, a sentence for each. */
+  /** The reasons why Mesos refuses running agents, one sentence each. */
   readonly refused?: readonly string[]
-  /** The same, with what helps. */
+  /** The same refusals, with a suggested fix for each. */
   readonly refusals?: readonly RefusedAgent[]
-  /** How many run which version of Mesos. */
+  /** The number of agents for each Mesos version. */
   readonly mesos: Readonly<Record<string, number>>
   readonly used: MasterHealth['used']
 }
@@ -64,27 +64,27 @@ export interface Agents {
 export interface Apps {
   readonly all: number
   readonly pods: number
-  /** Apps and pods. */
+  /** The ids of unhealthy apps and pods. */
   readonly unhealthy: readonly string[]
   /** Deployments in progress, and the apps and pods that they change. */
   readonly deploying: { readonly deployments: number; readonly apps: readonly string[] }
   readonly stuck?: readonly StuckDeployment[]
 }
 
-/** How many checks there are, and what those saw that failed or got no answer. */
+/** The number of health checks, and the details of those that failed or got no answer. */
 export interface CheckedHealth {
   readonly at: Date
   readonly all: number
   readonly failed: readonly { readonly id: string; readonly saw: string; readonly unknown?: true }[]
 }
 
-/** Something that is not as it should be: on one node, or of the whole cluster. */
+/** Identifies something that isn't working, either on one node or in the whole cluster. */
 export type Symptom = `${'login' | 'zookeeper' | 'mesos' | 'marathon' | 'agent'}:${NodeName}` | 'agents' | 'apps'
 
 export interface Cause {
-  /** Its row in the table of `causes/`. */
+  /** The id of the rule in `causes/` that detected this cause. */
   readonly id: string
-  /** Those that have the fault. */
+  /** The nodes that have the fault. */
   readonly nodes: readonly NodeName[]
   readonly says: string
   readonly next: readonly string[]
@@ -94,27 +94,27 @@ export interface Cause {
 export interface ClusterAnswers {
   readonly cluster: { readonly name: string; readonly id: string }
   readonly masters: readonly MasterRow[]
-  /** Masters without a replicated log, if too many lack it to recover by themselves. */
+  /** Masters without a replicated log. Only set if too many lack it to recover on their own. */
   readonly lostLogs: readonly NodeName[]
   readonly agents: Answer<Agents>
   readonly apps: Answer<Apps>
-  /** Which run holds the lock on the cluster. */
+  /** A description of the run that holds the cluster lock, or null. */
   readonly lock: Answer<string | null>
-  /** Of the main store. */
+  /** The status of the backups in the main store. */
   readonly backup: Answer<BackupStatus>
   readonly stores?: Answer<readonly StoreState[]>
-  /** Whether backups are scheduled on this host. */
+  /** The backup schedule on this host, if there is one. */
   readonly nightly: Answer<Nightly>
 }
 
 export interface ClusterStatus extends ClusterAnswers {
-  /** Worst first. */
+  /** The diagnosed causes, worst first. */
   readonly causes: readonly Cause[]
-  /** Only of a page that is left open: `dcosctl check` asks them too. */
+  /** The results of the `dcosctl check` checks. Only `status --watch` runs them. */
   readonly checks?: Answer<CheckedHealth>
-  /** What to type next; nothing when all is healthy. */
+  /** Suggested next commands; empty if everything is healthy. */
   readonly next: readonly string[]
 }
 
-/** Part of the `mesos` of a master in `status --json`, whose values are released. */
+/** Appears in a master's `mesos` field in `status --json`. Scripts depend on it, so don't change it. */
 export const notRecovered = 'not recovered'

@@ -1,4 +1,4 @@
-// `dcosctl status` of a ZooKeeper ensemble. If one part fails, the others still appear.
+// Implements `dcosctl status` for a ZooKeeper ensemble. If one section fails, the others still appear.
 
 import { type StoreState, storeStates } from '../backup/copy/store-states.ts'
 import { withoutLineBreaks } from '../base/line-breaks.ts'
@@ -36,7 +36,7 @@ export interface EnsembleStatus {
   readonly backup: Answer<BackupStatus>
   readonly stores?: Answer<readonly StoreState[]>
   readonly nightly: Answer<Nightly>
-  /** Only of lost data. */
+  /** The diagnosed causes. For an ensemble, only data loss is diagnosed. */
   readonly causes: readonly Cause[]
   readonly next: readonly string[]
 }
@@ -65,7 +65,7 @@ export async function ensembleStatus(world: World): Promise<EnsembleStatus> {
   const areServing = members.every(({ server }) => 'value' in server)
   const upkeep = [...storeProblems(stores).flatMap(problem => problem.next), ...(knownNow(nightly)?.next ?? [])]
   const evidence = { backup, compared: knownNow(compared), ...largestTree(servers) }
-  // A restore that is under way changes the tree on purpose.
+  // Skip the diagnosis while a run holds the lock: a restore changes the tree on purpose.
   const causes = knownNow(held)
     ? []
     : [membersDisagree, znodesLost, backupShrunk].flatMap(({ id, find }) => asCauses(id, find(evidence)))

@@ -1,4 +1,4 @@
-// Numbers that the production checklist measures anyway, for Prometheus.
+// Exports metrics that the health checks already collect as Prometheus gauges.
 import type { Metric } from '../formats/prometheus.ts'
 import { leaderOf } from './answers.ts'
 import type { History } from './check.ts'
@@ -6,7 +6,7 @@ import type { Observed, OfNode } from './observed.ts'
 
 type Sample = readonly [value: number | undefined, labels: Readonly<Record<string, string>>]
 
-/** `gauges` has them once the checks have run with this history. */
+/** Wraps a history so that `gauges` is filled once the checks have run with it. */
 export function withGauges({ keep, ...past }: History): { readonly gauges: Metric[]; readonly history: History } {
   const gauges: Metric[] = []
   const measured = async (seen: Observed) => {
@@ -16,7 +16,7 @@ export function withGauges({ keep, ...past }: History): { readonly gauges: Metri
   return { gauges, history: { ...past, keep: measured } }
 }
 
-/** What did not answer is left out: a check says why. */
+/** Builds the gauges. Services that didn't answer are left out; a check reports why. */
 async function gaugesOf({ world, mesos, zookeeper, masterHosts }: Observed): Promise<readonly Metric[]> {
   const [metrics, servers, hosts] = await Promise.all([mesos(), zookeeper(), masterHosts()])
   const leader = leaderOf(metrics)

@@ -7,9 +7,9 @@ import type { Observed } from './observed.ts'
 export type Category = 'nodes' | 'masters' | 'zookeeper' | 'mesos' | 'agents' | 'apps' | 'backups' | 'security'
 
 export interface Finding extends Verdict {
-  /** Where this one is milder than the check's `severity`. */
+  /** Set if this finding is less severe than the check's own `severity`. */
   readonly severity?: Severity
-  /** The points of a `remedy` that has several. */
+  /** The separate steps of `remedy`, if it has several. */
   readonly next?: readonly string[]
 }
 
@@ -22,24 +22,24 @@ export interface HealthCheck {
   readonly id: string
   readonly title: string
   readonly category: Category
-  /** How bad it is at worst if it fails. */
+  /** The highest severity that a failure of this check can have. */
   readonly severity: Severity
-  /** Whether it runs without `--all`. Upgrades wait for the same checks. */
+  /** True if the check runs without `--all`. Upgrades wait for the same checks. */
   readonly isBasic?: true
-  /** It runs only if it is named, and may take this long. */
+  /** Set if the check only runs when requested by name, with its own timeout. */
   readonly onRequest?: { readonly timeoutMs: number }
-  /** Compares with earlier readings of this machine: what `--since` asks. */
+  /** True if the check compares with earlier readings on this host. `--since` runs these checks. */
   readonly overTime?: true
-  /** Why it matters, for somebody who reads it for the first time. */
+  /** An explanation of why the check matters, written for a newcomer. */
   readonly why: string
-  /** The source of the practice or of the number. */
+  /** The source of the recommendation or of the limit. */
   readonly source: string
-  /** What usually helps, if it does not depend on what is found. */
+  /** The usual fix, if it doesn't depend on the finding. */
   readonly remedy?: string
-  /** It fails only if so many looks in a row find the same trouble. `apart` in seconds. */
+  /** Retries: the check only fails after `times` failed attempts in a row, `apart` seconds apart. */
   readonly looks?: { readonly times: number; readonly apart: number }
-  /** `checks.limits` in the cluster file overrides it. */
+  /** The default limit and its unit. `checks.limits` in the cluster file overrides it. */
   readonly limit?: { readonly usual: number; readonly unit: string }
-  /** What it could not measure, it must not call healthy. */
+  /** Runs the check. It must never report something as healthy that it could not measure. */
   ask(cluster: Observed, limit: number): Promise<Finding>
 }

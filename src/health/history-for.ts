@@ -1,4 +1,4 @@
-// What `check` compares with, and what it keeps, by its flags.
+// Loads the history that `dcosctl check` compares with and records to, depending on its flags.
 
 import { refused, wrongUsage } from '../base/errors.ts'
 import { parseDuration } from '../cluster/config/duration.ts'
@@ -10,7 +10,10 @@ import { takeReading } from './reading.ts'
 
 const usual = '24h'
 
-/** @throws DcosctlError USAGE for no duration, REFUSED where there is nothing to compare with */
+/**
+ * Returns the history for `--since` and `--record`.
+ * @throws DcosctlError USAGE for an invalid duration, REFUSED if there is nothing to compare with
+ */
 export async function historyFor(
   cluster: string,
   { since, record }: { readonly since?: string | undefined; readonly record: boolean },

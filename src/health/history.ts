@@ -1,14 +1,14 @@
-// What nightly backups and `check --record` keep on this machine: numbers that only mean something over time.
+// The metrics history that nightly backups and `check --record` save on this host.
 import { z } from 'zod'
 import { HistoryFile } from '../cluster/context/history-file.ts'
 
 const count = z.number().min(0)
 const reading = z.object({
-  /** ISO 8601. */
+  /** The time of the reading, in ISO 8601. */
   at: z.iso.datetime(),
   /**
-   * Of the Mesos master that leads, since it started: its host, its age in seconds, how tasks ended, agents it gave up, and
-   * how often agents came back; and how many agents are disconnected or unreachable now.
+   * Metrics of the leading Mesos master: its host and uptime; counters since its start for ended tasks, removed agents
+   * and re-registered agents; and how many agents are now disconnected or unreachable.
    */
   leader: z
     .object({
@@ -23,12 +23,12 @@ const reading = z.object({
       away: count.optional(),
     })
     .optional(),
-  /** Of the ZooKeeper server that has most znodes; clients and watches of all servers. */
+  /** Sizes from the ZooKeeper server with the most znodes; clients and watches summed over all servers. */
   zookeeper: z.object({ znodes: count, bytes: count, clients: count, watches: count }).optional(),
-  /** Starts of services, by `MASTER UNIT`. */
+  /** Service starts, keyed by `MASTER UNIT`. */
   starts: z.record(z.string(), z.object({ last: count, restarts: count.optional() })),
 })
 export type Reading = z.output<typeof reading>
 
-/** With five masters a line has 2 KB: a thousand nights. */
+/** The history file. With five masters a line is 2 KB, so the size limit allows a thousand nights. */
 export const checkHistory = new HistoryFile('history.jsonl', reading, 2 * 1024 * 1024)

@@ -1,5 +1,5 @@
-// What `check --json` and `status --json` print: today's names, and beside them those that 0.1.0 and 0.2.0 used.
-// Programs read them, so a field is only ever added here, whatever the rest of the code calls things.
+// Builds the output of `check --json` and `status --json`, including the field names of 0.1.0 and 0.2.0. Programs read
+// it, so fields may be added but never renamed or removed.
 import type { CheckResult } from './check.ts'
 import { type Answer, type Cause, type ClusterStatus, knownNow } from './cluster-status.ts'
 

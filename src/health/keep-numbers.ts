@@ -1,4 +1,4 @@
-// Keeps the numbers that `check --since` and `disk` compare with, after a nightly backup.
+// Records the metrics that `check --since` and `disk` compare with, after a nightly backup.
 
 import type { Environment } from '../cluster/context/history-file.ts'
 import { isEnsemble } from '../cluster/context/kind.ts'
@@ -8,10 +8,13 @@ import { checkHistory } from './history.ts'
 import { observe } from './observed.ts'
 import { takeReading } from './reading.ts'
 
-/** The gates of an upgrade get it; what is asked here has shorter limits of its own. */
+/** This timeout is only passed to gate checks; the queries made here have shorter ones of their own. */
 const timeoutMs = 60_000
 
-/** Numbers of a service that does not answer are left out. @throws if this machine's disk fails */
+/**
+ * Records the current metrics, skipping services that don't answer.
+ * @throws if this host's disk fails
+ */
 export async function keepNumbers(world: World, environment: Environment): Promise<void> {
   if (isEnsemble(world)) return
   const observed = observe(world, AbortSignal.timeout(timeoutMs), { past: [], period: 0 })

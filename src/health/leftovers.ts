@@ -1,4 +1,4 @@
-// Finds what runs have left on nodes, for `status`: steps that still run, and agents that are behind the masters.
+// Finds what runs left on nodes, for `status`: steps that still run, and outdated agents.
 import { mapParallel, nodesAtOnce } from '../base/parallel.ts'
 import { masterVersion } from '../clients/mesos/master.ts'
 import { masterNames, type World } from '../cluster/context/world.ts'
@@ -11,7 +11,7 @@ import type { NodeName } from '../plan/types.ts'
 
 export interface Leftovers {
   readonly steps: readonly StepOnNode[]
-  /** Agents with another version or configuration than all masters have. */
+  /** Agents whose version or configuration differs from the one that all masters share. */
   readonly behind: readonly { readonly node: NodeName; readonly version: string; readonly ofMasters: string }[]
 }
 
@@ -20,7 +20,7 @@ interface Answered {
   readonly status: NodeStatus
 }
 
-/** Nodes that don't answer are left out: other parts of `status` say so. */
+/** Returns the status of each node. Nodes that don't answer are skipped; other parts of `status` report them. */
 const askEach = async (world: World, nodes: readonly NodeName[]): Promise<readonly Answered[]> =>
   (
     await mapParallel(nodes, nodesAtOnce, node =>
@@ -39,13 +39,16 @@ const stepsOn = async (world: World, nodes: readonly Answered[]): Promise<readon
     )
   ).steps
 
-/** By itself, so that a master that is silent does not hide the others. */
+/** Finds running steps on one master. Each is queried separately, so that a hung master doesn't hide the others. */
 export const findStepOn = async (world: World, master: NodeName): Promise<readonly StepOnNode[]> =>
   stepsOn(world, await askEach(world, [master]))
 
 const maxAgents = 50
 
-/** Asks only agents that give a reason: a run on this host has noted them, or their Mesos is not that of the leader. */
+/**
+ * Queries only suspicious agents: those noted by a run on this host, and those whose Mesos version differs from the
+ * leader's.
+ */
 export async function findLeftoversOnAgents(world: World, inRun: readonly NodeName[]): Promise<Leftovers> {
   const [listed, watched, mesos] = await Promise.all([
     discoverAgents(world),

@@ -1,4 +1,4 @@
-// Prints health checks for Prometheus and as JUnit XML. Pure.
+// Formats health check results for Prometheus and as JUnit XML.
 
 import { isAtLeast, type Severity } from '../base/severity.ts'
 import { type Metric, prometheusText } from '../formats/prometheus.ts'
@@ -31,7 +31,7 @@ export function checkMetrics(
   ])
 }
 
-/** What is milder than `least` is shown, and fails no pipeline. */
+/** Returns JUnit XML. Findings below severity `least` appear as skipped, so they don't fail a pipeline. */
 export function junitXml(cluster: string, checks: readonly CheckResult[], least: Severity): string {
   const isFailure = ({ healthy, severity }: CheckResult) => !healthy && isAtLeast(severity, least)
   const cases = checks.map(check => {
@@ -56,7 +56,7 @@ export function junitXml(cluster: string, checks: readonly CheckResult[], least:
 
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
 
-/** XML 1.0 can't contain control characters, halves of characters and two others, not even escaped. */
+/** XML 1.0 forbids control characters, lone surrogates, U+FFFE and U+FFFF, even when escaped. */
 const escaped = (text: string): string =>
   text
     .replaceAll(/[\p{Cc}\p{Cs}\uFFFE\uFFFF]/gu, ' ')

@@ -1,4 +1,4 @@
-// What the health checks look at, each thing asked for once however many checks want it.
+// Fetches the data that health checks need, each item only once however many checks use it.
 
 import { storeStates } from '../backup/copy/store-states.ts'
 import { because } from '../base/errors.ts'
@@ -38,11 +38,11 @@ export type OfNode<T> = { readonly node: NodeName } & (
   | { readonly trouble: string; readonly isDown?: boolean }
 )
 
-/** What `--since` compares with. */
+/** The earlier readings that `--since` compares with. */
 export interface Past {
   /** Readings that were recorded on this machine, oldest first. */
   readonly past: readonly Reading[]
-  /** Seconds that are compared with what was before them. */
+  /** The length in seconds of the recent period that is compared with the time before it. */
   readonly period: number
 }
 
@@ -53,9 +53,9 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
   const leader = remembered(() => leadingMesos(world))
   const marathon = remembered(async () => (await leadingMarathon(world)).marathon)
   const onMasters = <T>(ask: (master: NodeName) => Promise<T>) => remembered(() => askEach(masters, ask))
-  /** Clock, memory, disks, journal. */
+  /** Each master's clock, memory, disks and journal. */
   const masterHosts = onMasters(master => nodeHost(world, master))
-  /** The active agents that are logged in to; `rest` says who is not. */
+  /** The sample of active agents to log in to; `rest` describes the agents that are skipped. */
   const sample = remembered(async () => {
     const { agents, drained: _, ...rest } = await someAgents(world)
     return { active: agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : [])), ...rest }
@@ -65,9 +65,9 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
   return {
     world,
     masters,
-    /** `srvr` of each. */
+    /** The `srvr` output of each ZooKeeper server. */
     servers: onMasters(master => serverState(world, master)),
-    /** Only in an ensemble: settings, process, disks and clock. */
+    /** Each member's settings, process, disks and clock. Only for ensembles. */
     memberHosts: onMasters(async name => {
       const [host, member] = [await world.hosts.host(name), memberNamed(world, name)]
       const [found, upkeep] = await Promise.all([memberHost(world, name), upkeepOf(host, member)])
@@ -79,47 +79,47 @@ export function observe(world: World, signal: AbortSignal, { past, period }: Pas
     mesos: onMasters(master => masterMetrics(serviceOn(world, master, 'mesos'))),
     /** Flags of the leading Mesos master. */
     mesosFlags: remembered(async () => mesosFlags(await leader())),
-    /** Its agents and frameworks. */
+    /** A summary of the agents and frameworks, from the leading Mesos master. */
     inBrief: remembered(async () => clusterInBrief(await leader())),
     /** Roles that a framework is subscribed to. */
     rolesInUse: remembered(async () => rolesWithFramework(await leader())),
     masterHosts,
-    /** The same, and active agents; `rest` says who was not asked. */
+    /** Host data of the masters and the sampled agents; `rest` describes the agents that are skipped. */
     nodeHosts: remembered(async () => {
       const { active, ...rest } = await sample()
       const hosts = await Promise.all([masterHosts(), askEach(active, agent => nodeHost(world, agent))])
       return { hosts: hosts.flat(), ...rest }
     }),
-    /** Of the same nodes: why no step would run there. */
+    /** For each master and sampled agent, the reason why a step could not run there, if any. */
     async stepProblems() {
       const { active, ...rest } = await sample()
       return { problems: await askEach([...masters, ...active], node => findStepProblem(world, node)), ...rest }
     },
-    /** Until when Admin Router's certificate is valid on each master, or why it has none. */
+    /** The expiry date of Admin Router's certificate on each master, or why it has none. */
     certificates: onMasters(master => adminRouterCertificate(world, master)),
     apps: remembered(async () => apps(await marathon())),
     deployments: remembered(async () => deployments(await marathon())),
     queued: remembered(async () => queued(await marathon())),
-    /** A good one if there is one, and those to compare it with, newest first. */
+    /** The newest backup, preferably a good one, followed by earlier ones to compare it with. */
     newestBackups: remembered(async () => newestBackups(await catalog())),
-    /** Those that are newer than the newest good one. */
+    /** Damaged backups that are newer than the newest good one. */
     damagedBackups: async () =>
       (await findNewestGood(await catalog())).passedOver.filter(({ kind }) => kind === 'damaged'),
     backupPlace: () => backupPlace(world),
     stores: remembered(() => storeStates(world)),
     deletedBackupsHint: () => world.store().then(findDeletedBackupsHint, () => undefined),
     nightly: () => nightlyHere(world.file.cluster.name),
-    /** Masters on which this service answers this machine without SSH and without a login. */
+    /** Returns the masters where this host can reach the service without SSH or a login. */
     async answeringAnybody(service: keyof typeof harmless) {
       const { port, path } = harmless[service]
       const open = await Promise.all(masters.map(master => answersAnybody(world, master, port, path)))
       return masters.filter((_, index) => open[index])
     },
-    /** When the checks began, in milliseconds. */
+    /** The time when the checks began, in epoch milliseconds. */
     now: Date.now(),
     past,
     period,
-    /** Asks what a gate of an upgrade asks. */
+    /** Runs the same check as a gate of an upgrade. */
     gate: (check: Check) => ask(check),
   }
 }
@@ -133,7 +133,7 @@ const askEach = <T>(nodes: readonly NodeName[], ask: (node: NodeName) => Promise
     }
   })
 
-/** Questions that change nothing. */
+/** Read-only endpoints, used to test whether a service is open to anybody. */
 const harmless = {
   mesos: { port: masterPort, path: '/version' },
   exhibitor: { port: exhibitor.ports[0], path: '/exhibitor/v1/config/get-state' },

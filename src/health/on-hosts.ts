@@ -1,4 +1,4 @@
-// A health check of hosts. One that can't be asked is the finding of a single check, not of all of them.
+// Helpers for health checks of hosts. An unreachable host fails one check, not all of them.
 import type { Complaint } from '../base/complaint.ts'
 import type { NodeHost } from '../cluster/dcos/node-host.ts'
 import { combineAnswers, onAnswering } from './answers.ts'
@@ -6,7 +6,7 @@ import type { Finding, HealthCheck } from './health-check.ts'
 import type { Observed, OfNode } from './observed.ts'
 
 interface HostCheck extends Omit<HealthCheck, 'ask'> {
-  /** If no host has a complaint. */
+  /** The text to report if no host has a problem. */
   readonly saw: string
   readonly wanted: string
   readonly remedy: string
@@ -32,7 +32,7 @@ const onHosts =
 
 export const onMasters = onHosts(async ({ masterHosts }) => ({ hosts: await masterHosts() }))
 
-/** Of a large cluster only some of the agents. */
+/** Defines a check for masters and agents. In a large cluster, only a sample of the agents is checked. */
 export const onAllNodes = onHosts(async ({ nodeHosts }) => nodeHosts())
 
 const withRest = (finding: Finding, rest: string | undefined): Finding =>

@@ -2,7 +2,7 @@
 import { Unreachable } from '../clients/ssh/errors.ts'
 import type { World } from '../cluster/context/world.ts'
 
-/** Only for a single look: a node that was unreachable stays so. */
+/** Returns a context that never retries an unreachable node. Use it only for a single pass of checks. */
 export function withoutSecondTries(world: World): World {
   const failures = new Map<string, Unreachable>()
   const host: World['hosts']['host'] = async name => {

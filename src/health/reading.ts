@@ -1,8 +1,8 @@
-// Takes the numbers that only mean something over time, and compares them. What did not answer is left out.
+// Takes readings of metrics and compares them over time. Services that didn't answer are left out.
 import type { Reading } from './history.ts'
 import type { Observed } from './observed.ts'
 
-/** What else a server says is no count. */
+/** Returns the value as a count, or 0 if the server sent anything else. */
 const countIn = (said: number | string | undefined): number => {
   const count = Number(said)
   return count >= 0 && count <= Number.MAX_SAFE_INTEGER ? count : 0
@@ -40,10 +40,13 @@ export async function takeReading(cluster: Observed): Promise<Reading> {
   }
 }
 
-/** `since`: at least two where there is something to compare, the last of now; `earlier`: those before them. */
+/**
+ * Returns `since`, the period's readings ending with a new one, and `earlier`, those before. A comparison needs at
+ * least two in `since`.
+ */
 export async function readingsOf(cluster: Observed) {
   const { past, period, now } = cluster
-  // The newest one that is old enough: nightly readings are never exactly a day apart.
+  // Start at the newest reading that is old enough: nightly readings are never exactly a day apart.
   const start = Math.max(
     0,
     past.findLastIndex(({ at }) => Date.parse(at) <= now - period * 1000),
@@ -52,8 +55,8 @@ export async function readingsOf(cluster: Observed) {
 }
 
 /**
- * How often this happened from the first of these readings to the last; undefined with fewer than two leaders' numbers. Those
- * of a leader that ended since are not known.
+ * Counts an event between the first and last reading; undefined if fewer than two have leader metrics. Events on a
+ * leader that exited after its last reading are missed.
  */
 export function happened(
   readings: readonly Reading[],
@@ -64,22 +67,25 @@ export function happened(
   return leaders.slice(1).reduce((sum, leader, at) => {
     const before = leaders[at]
     const now = leader[what] ?? 0
-    // A leader that steps down ends its process: a younger one counts from 0.
+    // A leader that steps down exits, so the counters of a different or restarted one start at 0.
     if (before?.master === leader.master && before.seconds <= leader.seconds)
       return sum + Math.max(0, now - (before[what] ?? now))
-    // To a new leader every agent comes back.
+    // Every agent re-registers with a new leader, so those re-registrations don't count.
     return what === 'returned' ? sum : sum + now
   }, 0)
 }
 
-/** How many tasks failed, were lost or were killed from the first of these readings to the last. */
+/** Returns how many tasks failed, were lost or were killed between the first and last reading. */
 export function endedBadly(readings: readonly Reading[], isKilledCounted: boolean): number | undefined {
   const [failed, lost] = [happened(readings, 'failed'), happened(readings, 'lost')]
   const killed = isKilledCounted ? happened(readings, 'killed') : 0
   return failed === undefined || lost === undefined || killed === undefined ? undefined : failed + lost + killed
 }
 
-/** At least so many, by `MASTER UNIT`: before systemd 235 several between two readings count as one. */
+/**
+ * Returns minimum restart counts by `MASTER UNIT`. Before systemd 235, several restarts between two readings count as
+ * one.
+ */
 export function restarts(readings: readonly Reading[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>()
   const before = new Map<string, Reading['starts'][string]>()
@@ -95,6 +101,6 @@ export function restarts(readings: readonly Reading[]): ReadonlyMap<string, numb
   return counts
 }
 
-/** Minutes from the first of these readings to the last. */
+/** Returns the minutes between the first and last reading. */
 export const minutesOf = (readings: readonly Reading[]): number =>
   (Date.parse(readings.at(-1)?.at ?? '') - Date.parse(readings[0]?.at ?? '')) / 60_000 || 0

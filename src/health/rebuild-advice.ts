@@ -11,7 +11,10 @@ import { onlyOneOut } from '../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../plan/types.ts'
 import type { CheckResult } from './check.ts'
 
-/** Empty if ZooKeeper runs, the other servers can't fill it, or the master itself is at fault. */
+/**
+ * Returns the suggestion, or nothing if ZooKeeper runs, the other servers can't supply the data, or the host itself is
+ * at fault.
+ */
 export async function rebuildAdvice(world: World, checks: readonly CheckResult[]): Promise<readonly string[]> {
   const isAbout = ({ id, healthy }: CheckResult) => !healthy && (id === 'zookeeper-quorum' || id === 'all-serving')
   if (!checks.some(isAbout)) return []
@@ -19,11 +22,11 @@ export async function rebuildAdvice(world: World, checks: readonly CheckResult[]
     const state = await ifThere(serverState(world, name), provesDown)
     return { name, mode: state?.mode }
   })
-  // One that can't be asked may be healthy.
+  // Suggest nothing if a server can't be queried, because it may be healthy.
   const node = await Promise.all(asked).then(onlyOneOut, () => undefined)
   const isReached = node !== undefined && (await askNode(world, node).catch(() => undefined))
   if (!isReached || (await waitsForQuorum(world, node)) || (await adviseOnHost(world, node))) return []
-  // If nobody can say who holds the lock, the restore will find out.
+  // Ignore errors reading the lock: the restore checks it again.
   const lock = await lockHeld(world).catch(() => undefined)
   return [sayRebuild(node, lock !== undefined)]
 }

@@ -1,4 +1,4 @@
-// Formats the results of health checks. Pure.
+// Formats the results of health checks.
 
 import { DcosctlError } from '../base/errors.ts'
 import { isAtLeast, type Severity, worstFirst } from '../base/severity.ts'
@@ -30,8 +30,8 @@ function stateOf({ severity, unknown }: CheckResult, colours: boolean): string {
 }
 
 /**
- * Of the long list only what is wrong, the worst first, and what several checks saw once. What to do about it follows, but for
- * what makes the command fail: that is in its error.
+ * Lists only the failed checks, worst first, merging identical findings. Suggestions follow, except for findings that
+ * fail the command: those are in its error.
  */
 export function findingsPage(checks: readonly CheckResult[], least: Severity, colours: boolean): string {
   const wrong = checks.filter(({ healthy }) => !healthy).toSorted((a, b) => worstFirst(a.severity, b.severity))
@@ -49,7 +49,7 @@ export function findingsPage(checks: readonly CheckResult[], least: Severity, co
 
 const adviceOf = ({ remedy, next }: CheckResult): readonly string[] => (remedy ? (next ?? [remedy]) : [])
 
-/** For findings that don't make the command fail. Empty if there are none. */
+/** Returns suggestions for findings that don't fail the command, or nothing if there are none. */
 export function mildAdvice(checks: readonly CheckResult[], least: Severity, heading: string): readonly string[] {
   const todo = checks.flatMap(check =>
     isAtLeast(check.severity, least) ? [] : adviceOf(check).map(point => `${check.id}: ${point}`),
@@ -57,7 +57,7 @@ export function mildAdvice(checks: readonly CheckResult[], least: Severity, head
   return todo.length > 0 ? [heading, ...points(todo), ''] : []
 }
 
-/** The error for the worst failure, if there is one. */
+/** Returns the command's error if a check failed at severity `least` or above, or a disk is full. */
 export function checkFailure(
   cluster: string,
   checks: readonly CheckResult[],
@@ -69,9 +69,9 @@ export function checkFailure(
   const wrong = checks.filter(({ healthy, severity }) => !healthy && isAtLeast(severity, least))
   const full = causes.filter(({ id }) => fullDiskCauses.includes(id)).flatMap(({ nodes }) => nodes)
   if (wrong.length + full.length === 0) return undefined
-  // A check that got no answer in time knows no remedy.
+  // A check that timed out has no suggestion.
   const remedies = new Set([...remediesOf(causes), ...wrong.flatMap(check => (check.cause ? [] : adviceOf(check)))])
-  // Errors send people to these checks, where they are already.
+  // Drop suggestions to run the checks that the user has just run.
   const here = ['', ...checks.map(({ id }) => ` ${id}`)].map(id => `:  dcosctl check${id}`)
   const next = [...[...remedies].filter(remedy => !here.some(end => remedy.endsWith(end))), ...advice]
   return new DcosctlError('CHECK_FAILED', {
@@ -85,7 +85,7 @@ export function checkFailure(
   })
 }
 
-/** A check without an answer has not failed. */
+/** Summarizes the failures. Checks that got no answer are counted separately from failed ones. */
 function sayWrong(cluster: string, wrong: readonly CheckResult[], all: number): readonly string[] {
   const idsOf = (checks: readonly CheckResult[]) => checks.map(({ id }) => id).join(', ')
   const [failed, open] = [wrong.filter(({ unknown }) => !unknown), wrong.filter(({ unknown }) => unknown)]

@@ -5,7 +5,9 @@ import { isStrictScript, noStrictMode } from '../cluster/dcos/strict-mode.ts'
 import { firstThatAnswers } from '../cluster/discovery/first-that-answers.ts'
 import type { CheckResult } from './check.ts'
 
-/** Undefined if it is not that, or if no master can be asked: then the checks say so. */
+/**
+ * Returns the explanation, or undefined if strict mode isn't the reason or no master answers (the checks report that).
+ */
 export async function sayStrictMode(world: World, checks: readonly CheckResult[]): Promise<string | undefined> {
   if (checks.every(({ healthy }) => healthy)) return undefined
   try {

@@ -1,12 +1,15 @@
-// Looks again before an alarm: an election takes seconds, and a queue may be gone in a minute.
+// Repeats a failed check before reporting it: an election takes seconds, and a queue may clear in a minute.
 import { setTimeout as pause } from 'node:timers/promises'
 import { waitingFor } from '../base/text/waiting.ts'
 import type { Finding, HealthCheck } from './health-check.ts'
 
-/** Returns after so many seconds. */
+/** Waits the given number of seconds before check `id` is repeated. */
 export type WaitForNextLook = (seconds: number, id: string) => Promise<void>
 
-/** @param wait missing where nobody has time for a second look */
+/**
+ * Runs a check until it passes or runs out of attempts, and returns the last finding.
+ * @param wait undefined to disable retries
+ */
 export async function lastLook(
   { id, looks }: Pick<HealthCheck, 'id' | 'looks'>,
   look: (isFirst: boolean) => Promise<Finding>,

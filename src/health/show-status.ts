@@ -1,4 +1,4 @@
-// `dcosctl status`: shows what is known while answers are missing.
+// Shows a partial `dcosctl status` page while answers are still pending.
 import { canRedraw, showForNow, toStderr } from '../base/text/terminal.ts'
 import { hideWaiting } from '../base/text/waiting.ts'
 import type { World } from '../cluster/context/world.ts'
@@ -9,7 +9,10 @@ import { statusPage } from './status-page.ts'
 const redrawIntervalMs = 500
 const printDelayMs = 5000
 
-/** All of it goes to stderr. A terminal fills in; elsewhere the page is printed once, if it takes long. */
+/**
+ * Collects the status, showing progress on stderr. A terminal is redrawn; otherwise the partial page is printed once if
+ * it takes long.
+ */
 export async function statusWithProgress(world: World): Promise<ClusterStatus> {
   const { whole, soFar } = oneLook(world)
   const page = async (): Promise<string> => statusPage(await soFar(), new Date())

@@ -1,4 +1,4 @@
-// What plain `dcosctl check` says beside its checks: lost data and failures of backups that may have notified nobody.
+// Finds data loss and backup failures that may have notified nobody, for plain `dcosctl check` to mention.
 import { describeLosses } from '../backup/copy/lost.ts'
 import { withStoreTimeLimit } from '../cluster/context/stores.ts'
 import type { World } from '../cluster/context/world.ts'
@@ -11,7 +11,7 @@ import type { Cause } from './cluster-status.ts'
 import { backedUpTree } from './tree-size.ts'
 import { describeZnodeLoss, readLiveTree, znodesLostId } from './znodes-lost.ts'
 
-/** They are no reason for an exit code: the cluster is healthy. */
+/** Returns the problems as causes. They don't affect the exit code, because the cluster is healthy. */
 export async function findSilentFailures(world: World): Promise<readonly Cause[]> {
   const [lostZnodes, losses, nightly] = await Promise.all([
     findZnodeLoss(world).catch(() => []),

@@ -1,4 +1,4 @@
-// The page of `dcosctl status --html`. Pure.
+// Renders the page of `dcosctl status --html`.
 
 import { type Html, html, htmlFacts, htmlList, htmlPage, htmlTable } from '../cli/progress/html.ts'
 import { sayLostLogs } from '../cluster/discovery/lost-logs.ts'
@@ -10,7 +10,7 @@ import { cellNow as cell } from './status-page.ts'
 import { masterTroubles, sayAgents, sayApps, sayOr, sayQuorum } from './status-words.ts'
 import { formatBackupParagraph, sayStores } from './store-status.ts'
 
-/** For a page that cron writes, on a wall. */
+/** The page reloads itself, so that a wall display shows the latest file that cron wrote. */
 const reloadsAfterSeconds = 60
 
 export function statusHtml(status: ClusterStatus, now: Date): string {
@@ -42,7 +42,7 @@ ${htmlFacts([
   )
 }
 
-/** The command behind `:  ` is to be copied, and looks like it. */
+/** Renders the command after the colon and two spaces as code, so that it is easy to copy. */
 function sayAdvice(advice: string): Html {
   const [what = '', command] = advice.split(/(?<=:) {2}/)
   return command === undefined ? html`${what}` : html`${what} <code>${command}</code>`

@@ -1,4 +1,4 @@
-// The page of `dcosctl status`. Pure.
+// Formats the text page of `dcosctl status`.
 
 import { withoutLineBreaks } from '../base/line-breaks.ts'
 import { foldLine, textColumns } from '../base/text/wrap.ts'
@@ -10,10 +10,10 @@ import type { Answer, ClusterStatus } from './cluster-status.ts'
 import { masterTroubles, type Said, sayAgents, sayApps, sayChecks, sayOr, sayQuorum } from './status-words.ts'
 import { formatBackupParagraph, sayStores } from './store-status.ts'
 
-/** Lines that belong together. */
+/** A group of lines on the status page that is shortened as a unit. */
 export interface StatusBlock {
   readonly lines: readonly string[]
-  /** So many of them stay where there is little room. */
+  /** The minimum number of lines to keep when space is short. */
   readonly least: number
 }
 
@@ -22,7 +22,9 @@ export const statusPage = (status: ClusterStatus, now: Date): string =>
     .flatMap(({ lines }) => lines)
     .join('\n')
 
-/** On `textColumns`: first what is wrong and what to type, then the heading and everything else. */
+/**
+ * Returns the page as blocks, wrapped at `textColumns`: problems and suggestions first, then the heading and the rest.
+ */
 export function statusBlocks(
   status: ClusterStatus,
   now: Date,
@@ -63,11 +65,11 @@ const cell = (value: Answer<string>): string =>
 
 export const cellNow = (value: Answer<string>): string => ('value' in value ? value.value : value.isDown ? 'down' : '?')
 
-/** As at the end of an error, so that people know where to look for it. */
+/** Formats suggestions the same way as errors do, so that people recognize them. */
 const nextBlocks = (next: readonly string[]): readonly StatusBlock[] =>
   next.length > 0 ? [fixed(['Try this:']), { lines: next.map(each => `  * ${withoutLineBreaks(each)}`), least: 2 }] : []
 
-/** The page on so many lines: the longest paragraphs lose their ends. */
+/** Fits the page into `height` lines by cutting the ends off the longest blocks. */
 export function fitted(blocks: readonly StatusBlock[], height: number): readonly string[] {
   const shown = blocks.map(({ lines, least }) => ({ lines: [...lines], least }))
   let over = shown.reduce((sum, { lines }) => sum + lines.length, 0) - height

@@ -1,4 +1,4 @@
-// The parts of `dcosctl status` that concern the whole cluster, each asked by itself.
+// Queries the cluster-wide sections of `dcosctl status`, each independently.
 
 import { sayHowFar } from '../cli/progress/how-far.ts'
 import { apps, deployments } from '../clients/marathon/marathon.ts'
@@ -33,7 +33,7 @@ export async function agentsOf(world: World): Promise<Agents> {
     agents.map(({ name }) => name),
   )
   const refusals = await refusedAgents(world, [...of('not active'), ...unlisted])
-  // Of one that is away, Mesos knows no version, and that it is away is said already.
+  // Skip inactive agents without a version: they are already reported as inactive.
   const known = agents.filter(({ version, standing }) => version !== undefined || standing === 'active')
   const versions = Map.groupBy(known, ({ version }) => version ?? 'unknown')
   const active = new Set(of('active'))
@@ -69,7 +69,7 @@ export async function appsOf(world: World): Promise<Apps> {
   }
 }
 
-/** Who holds the lock; where the run is from this workstation, also how far it is. */
+/** Returns who holds the lock, plus the run's progress if it was started on this host. */
 export async function lockOf(world: World) {
   const lock = await lockHeld(world, readLockAtOnce)
   if (!lock) return undefined
@@ -78,15 +78,17 @@ export async function lockOf(world: World) {
   const lanes = 'state' in listed ? [...listed.state.rollings.values()].flatMap(({ lanes }) => [...lanes]) : []
   return {
     says: [sayLock(lock), progress ?? []].flat().join('. '),
-    /** Its name, if a process works on it. */
+    /** The run's name, if a process is still executing it. */
     followed: lock.driver && lock.run,
     run: await runOf(world, lock, listed),
-    /** The nodes that it works on, if its journal is here. */
+    /** The nodes that the run is working on, if its journal is on this host. */
     agents: lanes.flatMap(([node, { is }]) => (is === 'under-way' ? [node] : [])),
   }
 }
 
-/** Its run as a cause. For one that paused here, the same reason and advice as when it paused. */
+/**
+ * Describes the run that holds the lock as a cause. A run that paused on this host gets its original reason and advice.
+ */
 async function runOf(world: World, lock: LockHeld, listed: ListedRun): Promise<Pick<Cause, 'says' | 'next'>> {
   const { who, since, driver, restores } = lock
   const cluster = world.file.cluster.name

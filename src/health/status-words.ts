@@ -1,4 +1,4 @@
-// What the pages of `dcosctl status` say of the cluster, for a terminal and for a browser. Pure.
+// Formats the sections of `dcosctl status`, shared by the terminal and HTML pages.
 
 import { counted, listSome } from '../base/text/list-some.ts'
 import { sayRoughly } from '../cli/progress/durations.ts'
@@ -17,10 +17,10 @@ import {
   notRecovered,
 } from './cluster-status.ts'
 
-/** A paragraph each. */
+/** The text of a status section, one string per paragraph. */
 export type Said = readonly string[]
 
-/** Why masters could not be asked, each reason once. */
+/** Lists why masters could not be queried, each reason once per master. */
 export function masterTroubles(masters: readonly MasterRow[], now: Date, causes: readonly Cause[]): Said {
   return masters.flatMap(({ name, version: login, zookeeper, mesos, marathon }) => {
     const newest = new Map<string, number | undefined>()
@@ -40,7 +40,9 @@ export function masterTroubles(masters: readonly MasterRow[], now: Date, causes:
   })
 }
 
-/** How many masters take part; a majority must, and one must lead. Those that nobody can ask may do both. */
+/**
+ * Reports how many masters participate. A quorum needs a majority and a leader; unreachable masters count as unknown.
+ */
 export function sayQuorum(masters: readonly MasterRow[]): Said {
   const count = (answers: readonly Answer<string>[], takesPart: (said: string) => boolean) => {
     const said = answers.flatMap(answer => knownNow(answer) ?? []).filter(takesPart)

@@ -36,18 +36,18 @@ import { readLiveTree } from './znodes-lost.ts'
 
 export const statusOfCluster = (world: World, now = new Date()): Promise<ClusterStatus> => oneLook(world, now).whole
 
-/** Asks everything once. `soFar` does not wait. */
+/** Starts every query once. `whole` waits for all answers; `soFar` returns those that have arrived. */
 export function oneLook(
   world: World,
   now = new Date(),
 ): { whole: Promise<ClusterStatus>; soFar(): Promise<ClusterStatus> } {
-  // The lock on its disk and the causes. Each question reports a failed login itself.
+  // Log in early, for the on-disk lock and the diagnosis. Each query reports a failed login itself.
   for (const { name } of world.file.masters) world.hosts.host(name, 2).catch(() => {})
   const round = rounds(world, askOnce)
   return { whole: round(now), soFar: () => round(now) }
 }
 
-/** Without a look into the store. */
+/** Diagnoses the cluster without reading the backup store. */
 export async function causesInCluster(world: World): Promise<readonly Cause[]> {
   const { causes } = await statusOfCluster({
     ...world,
@@ -57,13 +57,16 @@ export async function causesInCluster(world: World): Promise<readonly Cause[]> {
   return causes.filter(cause => !backupCauses.some(({ id }) => id === cause.id))
 }
 
-/** Asks all of it each time it is called. @param timeoutMs milliseconds that one round takes at most */
+/**
+ * Returns a function that collects the whole status each time it is called.
+ * @param timeoutMs the longest that one call may take
+ */
 export const statusRounds = (world: World, timeoutMs: number): ((now: Date) => Promise<ClusterStatus>) =>
   rounds(world, (question, maxAgeMs = 0) => askAgain(question, { timeoutMs, maxAgeMs }))
 
-/** For questions that run scripts as root or open a session with ZooKeeper. */
+/** The cache time for queries that run scripts as root or open a ZooKeeper session. */
 const shortMaxAgeMs = 15_000
-/** For those that read the store, or log in to agents. */
+/** The cache time for queries that read the store or log in to agents. */
 const longMaxAgeMs = 60_000
 
 type Asking = <T, About extends unknown[]>(
@@ -102,7 +105,7 @@ function rounds(world: World, asking: Asking): (now: Date) => Promise<ClusterSta
     nightly: asking(() => nightlyHere(cluster.name), longMaxAgeMs),
   }
   return async now => {
-    // No question rejects, and all are under way before the first is waited for.
+    // Start all queries before awaiting any. That is safe because none of them rejects.
     const marathonLeader = ask.marathonLeader(now)
     const rows = Promise.all(ask.masters.map(row => row(now, marathonLeader)))
     const versions = rows.then(all =>
@@ -151,7 +154,7 @@ function askMaster(world: World, { name, address }: Pick<MasterRow, 'name' | 'ad
     version: asking(async () => (await askNode(world, name)).version ?? unknownVersion, shortMaxAgeMs),
     zookeeper: asking(async () => (await serverState(world, name)).mode),
     mesos: asking(() => healthOf(world, name)),
-    // Unlike other questions, an instance does not pass this one on to the leader.
+    // Unlike other requests, a Marathon instance doesn't forward this one to the leader.
     marathon: asking(() => marathonRuns(serviceOn(world, name, 'marathon'))),
   }
   return async (now: Date, marathonLeader: Promise<Answer<string>>): Promise<MasterRow> => {

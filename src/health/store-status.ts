@@ -1,4 +1,4 @@
-// What `dcosctl status` says about each store.
+// Formats the state of each backup store for `dcosctl status`.
 
 import type { StoreState } from '../backup/copy/store-states.ts'
 import { ageOf } from '../cluster/config/duration.ts'
@@ -7,7 +7,7 @@ import { type BackupStatus, sayBackups } from './backup-status.ts'
 import { type Answer, knownNow } from './cluster-status.ts'
 import { sayOr } from './status-words.ts'
 
-/** Without a main store that can't be read: `backupStatus` fails with that. */
+/** Returns the stores' problems, except an unreadable main store, which `backupStatus` already reports. */
 export const storeProblems = (
   stores: Answer<readonly StoreState[]> | undefined,
 ): readonly NonNullable<StoreState['problem']>[] =>
@@ -34,7 +34,7 @@ export function formatBackupParagraph(
   ]
 }
 
-/** Nothing about an only store that is as it should be: `sayBackups` says it all. */
+/** Returns one line per store, or nothing for a single store that has lost no backup: `sayBackups` covers that. */
 export function sayStores(stores: Answer<readonly StoreState[]> | undefined, now: Date): readonly string[] {
   const states = (stores && knownNow(stores)) ?? []
   if (states.length === 1 && states[0]?.problem?.kind !== 'lost') return []

@@ -1,18 +1,18 @@
-// Finds deployments that do not end, why, and the last backup before each.
+// Finds stuck deployments, why they are stuck, and the last backup before them.
 import type { Deployment } from '../clients/marathon/marathon.ts'
 import { waitingDeployments } from '../clients/marathon/waiting-deployments.ts'
 import type { World } from '../cluster/context/world.ts'
 import { leadingMarathon } from '../cluster/discovery/marathon.ts'
 import { lastBackupBefore } from '../cluster/discovery/newest-backup.ts'
 
-/** The check, and its limit in minutes. Our own. */
+/** The id of the health check and its default limit in minutes, which is our own choice. */
 export const stuckAfter = { id: 'deployments-end', usual: 15 }
 
 export interface StuckDeployment {
   readonly id: string
   readonly since: string
   readonly apps: readonly string[]
-  /** What it waits for, if Marathon tells. */
+  /** The reason why the deployment is waiting, if Marathon reports one. */
   readonly why: string | undefined
   readonly lastGoodBackup: string | undefined
 }

@@ -1,4 +1,4 @@
-// The size of ZooKeeper's tree, as a backup has it. Pure.
+// Reads the size of ZooKeeper's tree from a backup's manifest.
 import { hex } from '../formats/zookeeper/damage.ts'
 import type { AssessedBackup } from '../store/catalog.ts'
 import { zxidIn } from '../store/order.ts'
@@ -6,7 +6,7 @@ import { znodesIn } from '../store/shrunk.ts'
 
 export interface TreeSize {
   readonly znodes?: number | undefined
-  /** `0x…` */
+  /** The last zxid, in hexadecimal with `0x`. */
   readonly zxid?: string | undefined
 }
 

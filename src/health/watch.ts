@@ -1,4 +1,4 @@
-// `dcosctl status --watch`: the page of `status`, asked and drawn again until the operator ends it.
+// `dcosctl status --watch`: refreshes and redraws the status page until the operator quits.
 import { setTimeout as pause } from 'node:timers/promises'
 import { wrongUsage } from '../base/errors.ts'
 import { textColumns } from '../base/text/wrap.ts'
@@ -15,14 +15,17 @@ import { type CheckedHealth, type ClusterStatus, knownNow } from './cluster-stat
 import { statusRounds } from './status.ts'
 import { fitted, statusBlocks } from './status-page.ts'
 
-/** Left out: `one-version` logs in to every agent, and the page shows deployments anyway. */
+/** Checks to skip: `one-version` logs in to every agent, and the page shows deployments anyway. */
 const leftOut = ['one-version', 'no-deployments']
 const watched = healthChecks.filter(({ id, isBasic }) => isBasic && !leftOut.includes(id))
 
 /** Milliseconds between two rounds of checks. */
 const checksIntervalMs = 30_000
 
-/** Seconds between two rounds. @throws DcosctlError USAGE */
+/**
+ * Returns the refresh interval in seconds.
+ * @throws DcosctlError USAGE
+ */
 export function roundsEvery(stream: { readonly isTTY?: boolean }, text: string): number {
   if (!stream.isTTY) throw wrongUsage('--watch needs a terminal.', 'print the page once:  dcosctl status')
   const intervalSeconds = durationOf('every', text)
@@ -30,7 +33,7 @@ export function roundsEvery(stream: { readonly isTTY?: boolean }, text: string):
   return intervalSeconds
 }
 
-/** @param intervalSeconds seconds. Answers with the last status, if there was one. */
+/** Redraws the status page until it is interrupted. Returns the last status, if there was one. */
 export async function watchStatus(
   world: World,
   stream: NodeJS.WriteStream,
@@ -61,7 +64,7 @@ export async function watchStatus(
   } finally {
     stream.off('resize', draw)
     screen.close()
-    off() // A second Ctrl-C ends the process, should connections not close.
+    off() // Lets a second Ctrl-C kill the process if connections don't close.
   }
 }
 
@@ -76,7 +79,10 @@ async function failedChecks(world: World): Promise<CheckedHealth> {
   }
 }
 
-/** A run that is under way stops services itself: then failed checks are no reason to do anything. */
+/**
+ * Returns the status with the check results. During a run, failed checks get no suggestion: the run stops services on
+ * purpose.
+ */
 async function statusNow(
   ask: (now: Date) => Promise<ClusterStatus>,
   askChecks: AskAgain<CheckedHealth>,

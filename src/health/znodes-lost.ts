@@ -1,4 +1,4 @@
-// Decides whether ZooKeeper has lost much since a backup, as one that came back empty has.
+// Detects that ZooKeeper has lost many znodes since a backup, for example by restarting empty.
 
 import type { ServerState } from '../clients/zookeeper/session/four-letter.ts'
 import { masterNames, type World } from '../cluster/context/world.ts'
@@ -10,22 +10,27 @@ import type { BackedUpTree, TreeSize } from './tree-size.ts'
 
 export const znodesLostId = 'znodes-lost'
 
-/** Of the server with most znodes: one that has lost data alone is a member that disagrees. */
+/**
+ * Returns the size on the server with the most znodes. Loss on a single server is reported as a disagreement instead.
+ */
 export function largestTree(servers: readonly ServerState[]): TreeSize {
   const [largest] = servers.toSorted((a, b) => (b.znodes ?? 0) - (a.znodes ?? 0))
   return largest ? { znodes: largest.znodes, zxid: hex(largest.zxid) } : {}
 }
 
-/** Servers that don't answer are left out. */
+/** Returns the current size of the tree, ignoring servers that don't answer. */
 export async function readLiveTree(world: World): Promise<TreeSize> {
   const answers = await Promise.allSettled(masterNames(world).map(name => serverState(world, name)))
   return largestTree(answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : [])))
 }
 
-/** Our own limits. Tasks and sessions come and go, but not so many. */
+/** Our own thresholds. Znodes of tasks and sessions come and go, but not this many. */
 const manyZnodes = { share: 0.3, least: 100 }
 
-/** A small tree can't lose many znodes. There the zxid tells: it only grows, also across a restore. */
+/**
+ * Describes a large loss of znodes. A small tree can't reach the threshold, so a lower zxid also counts: it only grows,
+ * even across a restore.
+ */
 export function describeZnodeLoss(live: TreeSize, then: BackedUpTree | null | undefined): readonly Found[] {
   if (live.znodes === undefined || then?.znodes === undefined) return []
   const hasLostMany = then.znodes - live.znodes >= Math.max(manyZnodes.least, then.znodes * manyZnodes.share)

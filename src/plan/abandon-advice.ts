@@ -1,4 +1,4 @@
-// Advice that ends the run, after which it can't be resumed.
+// Suggestions that start by abandoning the run, after which it can't be resumed.
 
 const start = 'abandon this run if it is paused, then '
 

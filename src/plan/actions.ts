@@ -29,35 +29,38 @@ export const oneService = z.enum(['zookeeper', 'mesos', 'marathon', 'agent'])
 export type OneService = z.output<typeof oneService>
 export type Role = z.infer<typeof role>
 
-/** Pinned when the plan is made. Nodes refuse a script with another digest. */
+/** The upgrade script, pinned when the plan is made. Nodes refuse a script with a different digest. */
 export const upgradeScript = z.strictObject({
   url: webUrl,
   sha256: digest,
   from: version,
   to: version,
-  /** Of a new configuration: the version file doesn't show whether a node has it. */
+  /** The hash of the packages of a new configuration, since the version file doesn't show whether a node has it. */
   packages: digest.exactOptional(),
 })
 export type UpgradeScript = Immutable<z.infer<typeof upgradeScript>>
 
 /** An object of a backup that a restore reads, pinned by the digest of its stored bytes. */
 const backupSource = z.strictObject({
-  /** For people; also compared with the cluster file's store. */
+  /** The store's location, shown to the operator and compared with the cluster file's store. */
   store: line,
   backup: objectName,
-  /** Its full name in the backup, e.g. `zookeeper/files.tar.zst.age`. */
+  /** The object's full name in the backup, such as `zookeeper/files.tar.zst.age`. */
   object: objectName,
   sha256: digest,
-  /** Missing in runs of older versions. */
+  /** The digest of the backup's manifest. Missing in runs of older versions. */
   manifest: digest.exactOptional(),
   /** Path of the age identity on the workstation; null if the object is not encrypted. */
   identity: line.startsWith('/').nullable(),
 })
 export type BackupSource = Immutable<z.infer<typeof backupSource>>
 
-/** App definitions in a file of the operator, pinned when the plan was made. */
+/** An operator's file of app definitions, pinned when the plan was made. */
 const definitionFile = z.strictObject({ file: line.startsWith('/'), sha256: digest })
-/** Cosmos renders the app. `sha256` is that of the package; without `options`, those stored in the app count. */
+/**
+ * A package from which Cosmos renders the app. `sha256` is the package's digest. Without `options`, those stored in the
+ * app are used.
+ */
 const packageSource = z.strictObject({
   package: z.strictObject({ name: line, version: line }),
   sha256: digest,
@@ -68,37 +71,37 @@ const definitionSource = z.union([backupSource, definitionFile, packageSource])
 export type DefinitionSource = Immutable<z.infer<typeof definitionSource>>
 
 const backupObject = z.strictObject({
-  /** Its name in the backup, without the endings that compression and encryption add. */
+  /** The object's name in the backup, without the extensions that compression and encryption add. */
   name: objectName,
   what: z.enum([
     ...objectKinds.map(({ kind }) => kind),
-    /** From a stopped member, while there is no quorum. */
+    /** Read from a member's disk while there is no quorum. */
     'zookeeper-files-at-rest',
-    /** From the copy that `copy-stopped` of this run left on the node. */
+    /** Read from the copy that this run's `copy-stopped` left on the node. */
     'zookeeper-files-stopped',
     'replicated-logs-stopped',
   ]),
   from: nodeName,
-  /** Other nodes to read it from, if `from` fails. */
+  /** Fallback nodes to read the object from if `from` fails. */
   orElse: names.exactOptional(),
-  /** Only of the cluster file, whose content records it. */
+  /** Set only for the cluster file object, whose manifest entry records the backup's purpose. */
   purpose: backupPurpose.exactOptional(),
 })
 export type PlannedObject = Immutable<z.infer<typeof backupObject>>
 
-/** Files of a running member, files of a stopped member, or znode by znode. */
+/** The backup method: copy the files of a running member, copy those of a stopped member, or read znode by znode. */
 const way = z.enum(['files', 'stopped', 'api'])
 export type BackupWay = z.infer<typeof way>
 
-/** What `--way stopped` stops on a master. */
+/** The services that `--way stopped` stops on a master. */
 const service = z.enum(['zookeeper', 'mesos-master'])
 export type StoppedService = z.infer<typeof service>
 
-/** Days begin in `zone`. */
+/** The rules that decide which backups to keep. */
 const retention = z.strictObject({
   /** `daily: 14` keeps the newest backup of each of the last 14 days that have one. */
   keep: z.strictObject({ last: count, daily: count, weekly: count, monthly: count, yearly: count }),
-  /** IANA name. It decides when days begin. */
+  /** The IANA time zone in which days begin. */
   zone: line,
 })
 export type RetentionRules = Immutable<z.infer<typeof retention>>
@@ -106,25 +109,25 @@ export type RetentionRules = Immutable<z.infer<typeof retention>>
 /** A part of ZooKeeper that is restored through its API. */
 export const subtree = {
   source: backupSource,
-  /** The state at this zxid; null: the last one in the backup. */
+  /** The zxid of the state to restore, or null for the last one in the backup. */
   at: zxid.nullable(),
   path: znodePath,
-  /** `path` itself, or another place. */
+  /** The destination: `path` itself, or another path. */
   into: znodePath,
   /**
-   * merge: create what is missing. overwrite: also set what differs. mirror: also delete what the
+   * `merge` creates missing znodes. `overwrite` also updates those that differ. `mirror` also deletes those that the
    * backup lacks.
    */
   how: restoreMode,
-  /** For mirror: znodes created after this zxid were not in the plan, and stay. */
+  /** With `mirror`, znodes created after this zxid are kept, because they were not in the plan. */
   removesUpTo: zxid,
 }
 const subtreeData = z.strictObject(subtree)
 export type Subtree = Immutable<z.infer<typeof subtreeData>>
 
 /**
- * What a restore replaces while the service is stopped on every master. `replicated-log` means both
- * logs of Mesos.
+ * The data that a restore replaces while the service is stopped on every master. `replicated-log` means both logs of
+ * Mesos.
  */
 export const replacedData = z.enum(['zookeeper', 'replicated-log'])
 export type ReplacedData = z.infer<typeof replacedData>
@@ -134,25 +137,25 @@ const namedBackup = { store: line, backup: objectName, manifest: digest }
 const namedBackupData = z.strictObject(namedBackup)
 export type NamedBackup = Immutable<z.infer<typeof namedBackupData>>
 
-/** What a removed framework reserved on one agent. */
+/** The reservations of a removed framework on one agent. */
 const reservedByFramework = { framework: line, agent: mesosId, roles: z.array(line).min(1) }
 
-/** In the order in which they are deleted: an image is free only without its containers. */
+/** Listed in the order of deletion, since an image can be deleted only after its containers. */
 export const deletableKinds = ['containers', 'images', 'sandboxes', 'packages', 'journal', 'zookeeper'] as const
 export type DeletableKind = (typeof deletableKinds)[number]
 
-/** Something on a node's disk. */
+/** An item on a node's disk that can be deleted. */
 export const deletable = z.strictObject({
   name: diskItem,
-  /** Changes with the thing: then it is not deleted. */
+  /** A fingerprint of the item. If it has changed since planning, the item is not deleted. */
   identity: diskItem,
   bytes: count,
-  /** What people call it, if not by its name. */
+  /** A display name, if it differs from `name`. */
   says: line.exactOptional(),
 })
 export type Deletable = Immutable<z.infer<typeof deletable>>
 
-/** How old things have to be, in seconds, and how many snapshots of ZooKeeper stay. */
+/** The minimum ages for deletion in seconds, and the number of ZooKeeper snapshots to keep. */
 const diskLimits = z.strictObject({ packages: count, containers: count, journal: count, snapshots: count })
 export type DiskLimits = Immutable<z.infer<typeof diskLimits>>
 
@@ -160,34 +163,36 @@ const agent = { node: nodeName, id: mesosId }
 const app = {
   kind: z.enum(['app', 'pod']),
   id: appId,
-  /** Seconds for its deployment. */
+  /** The deployment's timeout in seconds. */
   within: z.number(),
 }
 const swap = { what: replacedData, masters: names }
 /** Seconds until a master starts a stopped service by itself. */
 const backAfter = z.int().min(2)
-/** KiB that must be free. */
+/** The free space required, in KiB. */
 const room = count
 
 const encryption = z.union([z.literal('none'), lines])
 
 export const action = z.discriminatedUnion('do', [
-  /** The backup is named like the run. */
+  /** Takes a backup, which gets the name of the run. */
   z.strictObject({
     do: z.literal('take-backup'),
     store: line,
     encryption,
-    // Missing in older plans.
+    // The backup method. Missing in older plans.
     way: way.default('files'),
     objects: z.array(backupObject),
-    /** What this cluster lacks, or what is left out on purpose, and why. */
+    /** Components that this cluster lacks or that are left out on purpose, each with the reason. */
     absent: z.array(z.strictObject({ what: line, why: z.string() })).default([]),
-    /** An object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
+    /** If set, an object that can't be copied is left out, unless it is ZooKeeper or the replicated logs. */
     mayLack: z.literal(true).exactOptional(),
   }),
-  /** Its name and its sources are chosen when it is taken. */
+  /** Takes another backup, whose name and source nodes are chosen when the step runs. */
   z.strictObject({ do: z.literal('take-second-backup'), store: line, encryption }),
-  /** To these stores of the cluster file. `takenBy`: the step that has named the backup, unless it is named like the run. */
+  /**
+   * Copies a backup to these stores. `takenBy` is the step that named the backup, if it does not have the run's name.
+   */
   z.strictObject({ do: z.literal('copy-backup'), to: z.array(storeName), takenBy: objectName.exactOptional() }),
   /**
    * Stops the service, copies its files on the node's disk and starts it again. A timer on the node
@@ -199,7 +204,7 @@ export const action = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('protect-served-files'), genconf: hostPath }),
   /** Copies the configuration that this master runs to genconf. */
   z.strictObject({ do: z.literal('keep-config'), master: nodeName, genconf: hostPath, name: objectName }),
-  /** The bundle is named like the run. `master` tries to download its script. */
+  /** Generates an upgrade bundle, which gets the name of the run. `master` then tries to download its script. */
   z.strictObject({
     do: z.literal('generate-bundle'),
     master: nodeName,
@@ -207,7 +212,7 @@ export const action = z.discriminatedUnion('do', [
     installer: hostPath,
     installerSha256: digest,
     configSha256: digest,
-    /** ip-detect and its like, as they were compared for the plan. */
+    /** The detect scripts, such as ip-detect, with their digests at the time of planning. */
     scripts: z
       .array(z.strictObject({ file: hostPath, sha256: digest }))
       .readonly()
@@ -218,9 +223,9 @@ export const action = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('serve-bundle'), genconf: hostPath, bundle: runName }),
   z.strictObject({ do: z.literal('restore-subtree'), ...subtree }),
   z.strictObject({ do: z.literal('upgrade-node'), node: nodeName, role, script: upgradeScript }),
-  /** Downloads the script and asks for its packages, in a step on the node. Installs nothing. */
+  /** Downloads the script and checks that its packages are served, in a step on the node. Installs nothing. */
   z.strictObject({ do: z.literal('rehearse-node'), node: nodeName, script: upgradeScript }),
-  /** Its DC/OS services or one of them, not the machine. */
+  /** Restarts the node's DC/OS services, or one of them. Does not reboot the machine. */
   z.strictObject({ do: z.literal('restart-node'), node: nodeName, role, service: oneService.exactOptional() }),
   /** Moves the old DC/OS aside, and runs this dcos_install.sh. */
   z.strictObject({
@@ -231,18 +236,18 @@ export const action = z.discriminatedUnion('do', [
     version,
     url: webUrl,
     sha256: digest,
-    /** Name servers for the time without DC/OS' own. */
+    /** Name servers to use while DC/OS' own DNS is down. */
     resolvers: z.array(z.ipv4()),
   }),
   z.strictObject({ do: z.literal('restore-exhibitor-tls'), node: nodeName, source: backupSource }),
-  /** Ends its tasks, each after at most so many seconds; null: as long as it wants. */
+  /** Ends the agent's tasks, giving each at most `grace` seconds. Null means no limit. */
   z.strictObject({ do: z.literal('drain-agent'), ...agent, grace: z.number().nullable() }),
-  /** Its tasks run on, and no new ones start. */
+  /** The agent's tasks keep running, but no new ones start. */
   z.strictObject({ do: z.literal('deactivate-agent'), ...agent }),
   z.strictObject({ do: z.literal('activate-agent'), ...agent }),
   /**
-   * Without the definition, which may contain secrets. `was` is Marathon's version of it when the
-   * plan was made (null: there was none): if it changed since, somebody else changed it.
+   * Creates or updates an app. The plan omits the definition, which may contain secrets. `was` is the app's Marathon
+   * version at planning time (null if it did not exist), which detects changes by others.
    */
   z.strictObject({
     do: z.literal('put-app'),
@@ -251,12 +256,15 @@ export const action = z.discriminatedUnion('do', [
     was: line.nullable(),
     /** Roll back if the deployment does not end in time. */
     rollBack: z.literal(true).exactOptional(),
-    /** The app that has its traffic until then. It itself was stopped by the step before. */
+    /** Another app that takes the traffic until this one is ready. The previous step has stopped this one. */
     after: appId.exactOptional(),
   }),
   /** `was` is null for an app that `start-beside` of the same run created. */
   z.strictObject({ do: z.literal('remove-app'), ...app, was: line.nullable() }),
-  /** Creates a Marathon group, or changes its settings. `within`: seconds to wait until Marathon takes the change. */
+  /**
+   * Creates a Marathon group, or changes its settings. `within` is the number of seconds to wait for Marathon to accept
+   * the change.
+   */
   z.strictObject({
     do: z.literal('put-group'),
     id: appId,
@@ -264,9 +272,9 @@ export const action = z.discriminatedUnion('do', [
     dependencies: z.array(appId).readonly().exactOptional(),
     within: z.number(),
   }),
-  /** Only if no app or pod is in it. */
+  /** Removes a group, but only if it holds no app or pod. */
   z.strictObject({ do: z.literal('remove-group'), id: appId, within: z.number() }),
-  /** Starts the new version of `beside` as an app of its own. `was` is the version of `beside`. */
+  /** Starts the new version of `beside` as a separate app. `was` is the current version of `beside`. */
   z.strictObject({
     do: z.literal('start-beside'),
     ...app,
@@ -275,9 +283,9 @@ export const action = z.discriminatedUnion('do', [
     source: definitionSource,
     was: line,
   }),
-  /** `was` as in `put-app`; null if any version may be scaled. */
+  /** `was` is the expected app version, as in `put-app`, or null if any version may be scaled. */
   z.strictObject({ do: z.literal('scale-app'), ...app, instances: count, was: line.nullable() }),
-  /** Back to a version that Marathon remembers. */
+  /** Rolls an app back to a version that Marathon has stored. */
   z.strictObject({ do: z.literal('return-to-version'), ...app, version: storedAt }),
   z.strictObject({
     do: z.literal('cancel-deployment'),
@@ -286,57 +294,51 @@ export const action = z.discriminatedUnion('do', [
     changes: z.array(z.strictObject({ kind: app.kind, id: app.id })),
     within: app.within,
   }),
-  /**
-   * `was`: digests of the job and its schedules when the plan was made; empty if there was none.
-   */
+  /** `was` holds the digests of the job and its schedules at planning time. It is empty if the job did not exist. */
   z.strictObject({ do: z.literal('put-job'), id: appId, source: backupSource, was: lines }),
   z.strictObject({ do: z.literal('remove-job'), id: appId, was: lines }),
-  /** Checked again right before: the manifest is ours, and no rule keeps the backup. */
+  /** Removes a backup, after checking again that the manifest is ours and that no rule keeps it. */
   z.strictObject({ do: z.literal('remove-backup'), store: line, backup: line, rules: retention, because: z.string() }),
   z.strictObject({ do: z.literal('sign-backup'), ...namedBackup }),
-  /** Whatever the retention rules say. */
+  /** Removes a backup regardless of the retention rules. */
   z.strictObject({ do: z.literal('remove-named-backup'), ...namedBackup }),
-  /** What killed runs left behind; last written to at least `olderThan` seconds ago. */
+  /** Removes a partial backup that a killed run left, if it was last written at least `olderThan` seconds ago. */
   z.strictObject({ do: z.literal('remove-leftover'), store: line, backup: line, olderThan: z.number() }),
-  /** Unfinished uploads beside whole backups. */
+  /** Discards unfinished uploads that belong to complete backups. */
   z.strictObject({ do: z.literal('discard-uploads'), store: line, keys: lines, olderThan: z.number() }),
   /** Copies one snapshot of the backup's state to every master, beside its data. */
   z.strictObject({
     do: z.literal('lay-zookeeper-image'),
     masters: names,
     source: backupSource,
-    /** The state after this transaction. */
+    /** The zxid of the last transaction to include. */
     at: zxid,
     /**
-     * The last transaction that may be partly in the backup's snapshot. Null if only the files can
-     * tell.
+     * The last transaction that may be partly in the backup's snapshot, or null if that must be read from the files.
      */
     fuzzEnd: zxid.nullable(),
-    /** Kinds of znodes that the servers know, apart from persistent and ephemeral ones. */
+    /** The kinds of znodes that the servers support, besides persistent and ephemeral ones. */
     marks: z.enum(['none', 'containers', 'containers-and-ttl']),
-    /** The lines of /zookeeper/config in place of the backup's. */
+    /** Lines that replace the backup's /zookeeper/config. */
     config: lines.exactOptional(),
     room,
   }),
-  /**
-   * Copies the backup's replicated logs to every master, beside its own; without `source`, empty
-   * ones.
-   */
+  /** Copies the backup's replicated logs to every master, beside its own. Without `source`, it stages empty logs. */
   z.strictObject({ do: z.literal('lay-log-image'), masters: names, source: backupSource.nullable(), room }),
   /** Prepares an empty data folder for one ZooKeeper server. */
   z.strictObject({ do: z.literal('lay-empty-zookeeper'), node: nodeName, room }),
-  /** For a server that was started by hand. It keeps running. */
+  /** Creates a systemd unit for a server that was started by hand, without stopping it. */
   z.strictObject({ do: z.literal('give-zookeeper-unit'), node: nodeName }),
-  /** Stops what uses the data. A timer on each master starts it again. */
+  /** Stops the services that use the data. A timer on each master starts them again. */
   z.strictObject({ do: z.literal('stop-for-swap'), ...swap, backAfter }),
   /** Moves the prepared data into place on every master, or on none. */
   z.strictObject({ do: z.literal('swap-data'), ...swap, backAfter }),
-  /** Starts with the new data everywhere if any master has it in place, otherwise with the old. */
+  /** Starts the services, with the new data everywhere if any master has it in place, and otherwise with the old. */
   z.strictObject({ do: z.literal('start-after-swap'), ...swap }),
   z.strictObject({
     do: z.literal('mark-agent-gone'),
     id: mesosId,
-    /** Mesos must see another id on this host by now. Null: nobody knows where the agent ran. */
+    /** The agent's host, which must have a different agent id by now. Null if the host is unknown. */
     host: z.strictObject({ node: nodeName, address: z.ipv4() }).nullable(),
     /** The operator accepted that the agent may come back. */
     mayReturn: z.boolean(),
@@ -348,9 +350,9 @@ export const action = z.discriminatedUnion('do', [
     volumes: z.array(z.strictObject({ id: line, mib: z.number() })).min(1),
   }),
   z.strictObject({ do: z.literal('unreserve'), ...reservedByFramework }),
-  /** What was created later than `upTo` was not shown when the plan was made, and stays. */
+  /** Znodes created after `upTo` are kept, because they were not shown when the plan was made. */
   z.strictObject({ do: z.literal('delete-service-znodes'), framework: line, path: znodePath, upTo: zxid }),
-  /** Only these things, and only what nothing uses by then. */
+  /** Deletes only the listed items, and only those that are still unused. */
   z.strictObject({
     do: z.literal('free-disk'),
     kind: z.enum(deletableKinds),

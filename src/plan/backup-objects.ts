@@ -1,38 +1,38 @@
-// Every kind of object in a backup: its name there, whom to ask for it, and what the manifest says about it.
+// Every kind of object in a backup: its name, the service that it comes from, and its fields in the manifest.
 import { z } from 'zod'
 import { nodeName, zxid } from './values.ts'
 
 const count = z.int().min(0)
-/** The node that it was copied from. */
+/** The node that the object was copied from. */
 const from = z.string()
 
-/** The znode with most data; missing in older backups. */
+/** The znode with the most data. Missing in older backups. */
 const largestZnode = z.object({ path: z.string(), bytes: count }).exactOptional()
 
-/** ZooKeeper's members had different data, and no majority had that of this copy. */
+/** Set if ZooKeeper's members had different data, and no majority agreed with this copy. */
 const noMajority = z.literal(true).exactOptional()
 
-/** Those that differed from the majority. */
+/** The members whose data differed from the majority's. */
 const oddMembers = z.array(z.string()).exactOptional()
 
-/** `before-upgrade`: the way back from an upgrade or a new configuration. */
+/** `before-upgrade` marks a backup taken to roll back an upgrade or a configuration change. */
 export const backupPurpose = z.enum(['before-upgrade'])
 export type BackupPurpose = z.infer<typeof backupPurpose>
 
-/** A leader, or the node where the survey found this part of DC/OS. */
+/** The service that an object is read from: at its leader, or on the node where discovery found it. */
 export type Holder = 'mesos' | 'marathon' | 'metronome' | 'overlay' | 'iam' | 'etcd' | 'genconf'
 
 interface Place {
-  /** Its name in the backup. */
+  /** The object's name in the backup. */
   readonly name: string
   readonly of: Holder
-  /** Every master has a complete copy. */
+  /** Set if every master has a complete copy. */
   readonly onAnyMaster?: true
 }
 
 /**
- * @param fields those that dcosctl reads; an object may have more, for people
- * @param place missing if the runbooks choose the nodes
+ * @param fields the manifest fields that dcosctl reads; an object may have more, for human readers
+ * @param place omitted if the runbooks choose the nodes
  */
 const object = <K extends string, S extends z.ZodRawShape>(kind: K, fields: S, place?: Place) => ({
   kind,
@@ -40,7 +40,7 @@ const object = <K extends string, S extends z.ZodRawShape>(kind: K, fields: S, p
   place,
 })
 
-/** A backup copies those with a place in this order. */
+/** A backup copies the kinds that have a `place` in this order. */
 export const objectKinds = [
   object('zookeeper-files', {
     from,
@@ -48,9 +48,9 @@ export const objectKinds = [
     exactAt: zxid,
     fuzzEnd: zxid,
     znodesInSnapshot: count,
-    /** As the server or its logs count them. The snapshot of a quiet server is months old. */
+    /** The znode count from the server or its logs. The snapshot's count can be months old on a quiet server. */
     znodes: count.exactOptional(),
-    /** Whether the last change was committed, in words. */
+    /** A sentence that says whether the last change was committed. */
     committed: z.string().exactOptional(),
     largestZnode,
     noMajority,
@@ -68,11 +68,13 @@ export const objectKinds = [
   object('replicated-logs', {
     from,
     logs: z.record(z.string(), z.json()),
-    /** How the copy is older than the leader's registry: nothing, if it is not. Missing in older backups. */
+    /**
+     * The ways in which the copy lags behind the leader's registry; empty if it is current. Missing in older backups.
+     */
     behind: z.array(z.string()).exactOptional(),
-    /** Why it could not be compared. */
+    /** The reason why the copy could not be compared with the leader's registry. */
     notCompared: z.string().exactOptional(),
-    /** Masters whose logs have holes, among those that were read, and what they lack. */
+    /** The masters that were read and whose logs have holes, each with what it lacks. */
     incomplete: z.array(z.object({ from, why: z.string() })).exactOptional(),
   }),
   object('node-files', { from, files: count, version: z.string().exactOptional() }),
@@ -85,20 +87,22 @@ export const objectKinds = [
   object('mesos-maintenance-schedule', { from }, { name: 'mesos/maintenance-schedule.json', of: 'mesos' }),
   object('mesos-maintenance-status', { from }, { name: 'mesos/maintenance-status.json', of: 'mesos' }),
   object('overlay-state', { from }, { name: 'mesos/overlay.json', of: 'overlay' }),
-  // 0.1.0 did not count them.
+  // `apps` is optional because 0.1.0 did not count them.
   object('marathon-groups', { from, apps: count.exactOptional() }, { name: 'marathon/groups.json', of: 'marathon' }),
   object('marathon-info', { from, version: z.string() }, { name: 'marathon/info.json', of: 'marathon' }),
   object('metronome-jobs', { from }, { name: 'metronome/jobs.json', of: 'metronome' }),
   object('iam-database', { from }, { name: 'iam/iam.sql', of: 'iam', onAnyMaster: true }),
   object('etcd', { from }, { name: 'etcd/etcd.tar.gz', of: 'etcd', onAnyMaster: true }),
   object('bootstrap-genconf', { from }, { name: 'bootstrap/genconf.tar', of: 'genconf' }),
-  // From the control host.
+  // Copied from the host that runs dcosctl.
   object('cluster-file', {
-    /** The public keys of whoever can open an encrypted backup. */
+    /** The public keys that an encrypted backup was encrypted for. */
     recipients: z.array(z.string()).exactOptional(),
-    /** Only of a ZooKeeper ensemble. */
+    /** Set only for a ZooKeeper ensemble. */
     members: z.array(z.object({ name: nodeName, address: z.ipv4() })).exactOptional(),
-    /** A `BackupPurpose`, or one of a later version. Missing in ordinary backups, and in all of 0.4. */
+    /**
+     * A `BackupPurpose`, or a value from a later version. Missing in ordinary backups, and in all backups made by 0.4.
+     */
     purpose: z.string().exactOptional(),
   }),
   object('known-hosts', {}),

@@ -1,4 +1,4 @@
-// Compares what a saved plan does with what the same options do now. Texts for people decide nothing.
+// Compares a saved plan with the plan that the same options produce now. Titles and other display texts are ignored.
 
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
@@ -6,9 +6,9 @@ import type { DcosPlan } from './dcos-plan.ts'
 import type { Gate, Part, PartId, Rolling } from './types.ts'
 
 /**
- * In words; empty if the new plan keeps what the saved one promised: its actions with their values and in their order,
- * its limits and accepted risks, and its checks, each still asked at its place. The new plan is the one that runs, so it
- * may ask more, back up more, and know values that the release of the saved one did not.
+ * Describes the differences. There are none if the new plan keeps the saved one's promises: the same actions, values
+ * and order, the same limits and accepted risks, and each check in its place. The new plan is the one that runs, so it
+ * may check more, back up more, and have fields that the saved plan's release lacked.
  */
 export const planDifferences = (saved: DcosPlan, now: DcosPlan): readonly string[] => [
   ...differences('the plan: cluster', { id: saved.cluster.id }, { id: now.cluster.id }),
@@ -22,13 +22,13 @@ type DcosRolling = Rolling<Action, Check>
 
 const partsOf = ({ stages }: DcosPlan): readonly DcosPart[] => stages.flatMap(({ parts }) => parts)
 
-/** What is done, and between that, what is asked. */
+/** A plan's steps and `rolling` parts in order, and the gates between them. */
 interface Sequence {
   readonly work: readonly (
     | { readonly id: PartId; readonly action: Action }
     | { readonly id: PartId; readonly rolling: DcosRolling }
   )[]
-  /** One more than `work`: before the first, between two, after the last. */
+  /** The gates before, between and after the items of `work`, so this has one more entry. */
   readonly gates: readonly (readonly Gate<Check>[])[]
 }
 
@@ -77,7 +77,7 @@ function workDifferences(
   return [`${saved.id} is in the plan, and would be ${now?.id ?? 'nothing'} now`]
 }
 
-/** Asked at the same place, and as hard to override. */
+/** A saved gate must still be checked at the same place, and be at least as hard to override. */
 function gateDifferences({ id, check, noOverride }: Gate<Check>, now: readonly Gate<Check>[]): readonly string[] {
   const same = now.filter(gate => gate.check.ask === check.ask)
   if (same.length === 0) return [`${id} is in the plan, and would not be asked there now`]
@@ -88,7 +88,7 @@ function gateDifferences({ id, check, noOverride }: Gate<Check>, now: readonly G
 
 function rollingDifferences(saved: DcosRolling, now: DcosRolling): readonly string[] {
   const limits = ({ order, atMost, canaries, soak, budget }: DcosRolling) => ({ order, atMost, canaries, soak, budget })
-  // Leaders change while a run goes on, so masters have no order in a plan.
+  // Ignore the order of masters: it is decided during the run, as leaders change.
   const lanes = ({ order, lanes }: DcosRolling) =>
     order === 'by-rank' ? lanes.toSorted((a, b) => (a.node < b.node ? -1 : 1)) : lanes
   const nodes = (rolling: DcosRolling) => lanes(rolling).map(({ node }) => node)
@@ -102,10 +102,10 @@ function rollingDifferences(saved: DcosRolling, now: DcosRolling): readonly stri
   ]
 }
 
-/** Settled by `limitDeletions`, or words about what a cluster lacks. */
+/** These keys are not compared: `limitDeletions` handles `removesUpTo`, and `absent` is only descriptive. */
 const mayDiffer: ReadonlySet<string> = new Set(['removesUpTo', 'absent'])
 
-/** What `saved` lacks, its release did not know. */
+/** Ignores keys that `saved` lacks, since its release did not know them. */
 function differences(where: string, saved: unknown, now: unknown): readonly string[] {
   if (Array.isArray(saved) && Array.isArray(now)) return listDifferences(where, saved, now)
   if (isRecord(saved) && isRecord(now))
@@ -122,7 +122,7 @@ function differences(where: string, saved: unknown, now: unknown): readonly stri
 
 const sortedNames = (names: unknown): unknown => (Array.isArray(names) ? names.toSorted() : names)
 
-/** Whichever master they are read from. More of them are fine. */
+/** Compares the objects to back up, ignoring which master they are read from. Additional objects are fine. */
 function objectDifferences(saved: unknown, now: unknown): readonly string[] {
   const [before, after] = [saved, now].map(list => new Map((Array.isArray(list) ? list : []).map(withoutItsMaster)))
   return [...(before ?? [])].flatMap(([name, what]) =>
@@ -171,7 +171,7 @@ const say = (value: unknown): string =>
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** Deletes no more than the saved plan said: znodes created since then were shown to nobody. */
+/** Caps deletions at the saved plan's limit, because nobody has reviewed znodes created since then. */
 export function limitDeletions(saved: DcosPlan, now: DcosPlan): DcosPlan {
   const limits = new Map<string, string>()
   for (const part of saved.stages.flatMap(({ parts }) => parts)) {

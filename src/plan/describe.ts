@@ -97,7 +97,7 @@ export function describeAction(action: Action): readonly string[] {
   }
 }
 
-/** `a1: 12, 2100 MiB: redis:5, nginx:1.19, mysql:8 and 9 more`, the biggest first. */
+/** Lists the items, biggest first: `a1: 12, 2100 MiB: redis:5, nginx:1.19, mysql:8 and 9 more`. */
 function describeItems({ node, items }: ActionOf<'free-disk'>['nodes'][number]): string {
   const names = items.toSorted((a, b) => b.bytes - a.bytes).map(({ name, says = name }) => says)
   const mebibytes = Math.ceil(items.reduce((sum, { bytes }) => sum + bytes, 0) / 2 ** 20)

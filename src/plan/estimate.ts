@@ -1,17 +1,17 @@
-// How long a plan that goes from node to node will take, and why.
+// Estimates how long a node-by-node plan will take, and explains the estimate.
 import type { Estimate, Plan, Rolling } from './types.ts'
 
 export const rollingsOf = ({ stages }: Pick<Plan, 'stages'>): readonly Rolling[] =>
   stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'rolling')
 
-/** Canaries go alone, then the soak passes, then the others go side by side. */
+/** Assumes that the canaries run one at a time, then the soak, then the other nodes in parallel. */
 export function secondsFor({ atMost, canaries, soak }: Rolling, { nodes, each }: Estimate): number {
   const alone = Math.min(canaries, nodes)
   const others = nodes - alone
   return (alone + Math.ceil(others / atMost)) * each + (alone > 0 && others > 0 ? soak : 0)
 }
 
-/** Rounded to minutes, from an hour on to five minutes. */
+/** Rounds to minutes, or to five minutes from an hour on. */
 export function sayAbout(seconds: number): string {
   const minutes = Math.max(1, Math.round(seconds / 60))
   if (minutes < 60) return `about ${minutes} min`
@@ -19,7 +19,7 @@ export function sayAbout(seconds: number): string {
   return `about ${Math.floor(fives / 60)} h${fives % 60 === 0 ? '' : ` ${fives % 60} min`}`
 }
 
-/** A heading and its sentences; undefined if the plan has no estimate. */
+/** Returns a heading and its sentences, or undefined if the plan has no estimate. */
 export function sayEstimate(plan: Plan): { readonly title: string; readonly lines: readonly string[] } | undefined {
   const parts = rollingsOf(plan).flatMap(rolling => {
     const estimate = plan.estimates?.find(({ of }) => of === rolling.id)

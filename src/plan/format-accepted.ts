@@ -1,6 +1,6 @@
-// The flags that accept a plan's risks again, for a command in advice.
+// Formats the `--accept` flags that repeat a plan's accepted risks in a suggested command.
 import type { Acceptance } from './types.ts'
 
-/** With a leading space; empty if there is no risk. */
+/** Returns the flags with a leading space, or an empty string if no risk was accepted. */
 export const formatAccepted = (accepted: readonly Acceptance[]): string =>
   accepted.length === 0 ? '' : `${accepted.map(({ what }) => ` --accept ${what}`).join('')} --reason '…'`

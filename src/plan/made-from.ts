@@ -1,11 +1,12 @@
-// The options that a saved plan was made from. Plans of 0.1.0 don't say: there, those that may have made it.
+// Recovers the options that a saved plan was made from. Plans from 0.1.0 don't record them, so all candidates are
+// returned.
 import type { Action } from './actions.ts'
 import type { DcosPlan } from './dcos-plan.ts'
 import type { MadeFrom, Part } from './types.ts'
 
 type Restore = Extract<MadeFrom, { command: 'restore' }>
 
-/** Empty if the plan does nothing, or was made by another command. */
+/** Returns the candidate options, or none if the plan does nothing or was made by another command. */
 export function optionsOf({ madeFrom, stages }: DcosPlan): readonly MadeFrom[] {
   if (madeFrom) return [madeFrom]
   const actions = stages.flatMap(({ parts }) => parts.flatMap(actionsIn))
@@ -61,7 +62,10 @@ function restore(
   return { command: 'restore', backup, identity, only, at: null, into: null, how: 'merge', node: null, ...more }
 }
 
-/** The groups that hold all of these apps, from the root on, and a single app itself, as `--only` names them. */
+/**
+ * Returns the `--only` values that cover all of these apps: each enclosing group from the root down, and a single app
+ * itself.
+ */
 function groupsAbove(ids: readonly string[]): readonly string[] {
   const [first = '', ...others] = ids
   const groups = first.split('/').slice(1)

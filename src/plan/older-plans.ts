@@ -1,28 +1,28 @@
-// Keeps the plans of older versions running: they lack their lock, and steps that were added since.
+// Keeps plans from older versions runnable. They lack the `lock` field, and steps that were added since.
 import { z } from 'zod'
 import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { Gate, LanePart, Part, Plan, PlanLock, Step } from './types.ts'
 
-// dcos-plan.ts needs this file to read a plan.
+// Redeclared to avoid an import cycle: dcos-plan.ts needs this file to read a plan.
 type DcosPlan = Plan<Action, Check>
 type DcosPart = Part<Action, Check>
 type PartName = Action['do'] | Check['ask']
 
 /**
- * What was added to runbooks whose plans can be saved. Each row has the actions of one feature, and
- * the checks that can't pass without them. Other new gates need no row: they are asked anyway.
+ * The actions that newer versions added to runbooks whose plans can be saved. Each row has the actions of one feature,
+ * and the checks that can't pass without them. Other new gates need no row, since they are always checked.
  */
 const additions: readonly (readonly PartName[])[] = [
-  // 0.4.0
+  // Added in 0.4.0.
   ['put-group', 'remove-group'],
-  // 0.5.0
+  // Added in 0.5.0.
   ['protect-served-files'],
   ['take-second-backup'],
   ['copy-backup'],
 ]
 
-/** Returns the new plan without the additions that the saved one has nothing of: nobody approved them. */
+/** Returns the new plan without the added features that the saved plan lacks, because nobody approved them. */
 export function omitAddedSteps(saved: DcosPlan, now: DcosPlan, rows = additions): DcosPlan {
   const approved = listPartNames(saved)
   const omitted = new Set(rows.filter(row => !row.some(name => approved.has(name))).flat())
@@ -55,7 +55,7 @@ function flatten(part: DcosPart): readonly (Step<Action> | Gate<Check>)[] {
   return part.kind === 'during' ? [part.open, ...part.parts, part.close] : [part]
 }
 
-/** Such a stage or rolling was added as a whole, so its gates go with its steps. */
+/** A stage or `rolling` that loses all its steps was added as a whole, so its gates are dropped too. */
 function losesAllSteps(before: readonly DcosPart[], after: readonly DcosPart[]): boolean {
   const hasSteps = (parts: readonly DcosPart[]) => parts.flatMap(flatten).some(({ kind }) => kind === 'step')
   return hasSteps(before) && !hasSteps(after)
@@ -63,7 +63,9 @@ function losesAllSteps(before: readonly DcosPart[], after: readonly DcosPart[]):
 
 const olderPlan = z.looseObject({ kind: z.enum(['changing', 'reading']), runbook: z.string(), stages: z.unknown() })
 
-/** Leaves everything else as it is, for the schema to judge. */
+/**
+ * Adds the `lock` field to a plan from an older version. Other input is returned unchanged, for the schema to validate.
+ */
 export function withLock(json: unknown): unknown {
   const parsed = olderPlan.safeParse(json)
   if (!parsed.success || 'lock' in parsed.data) return json

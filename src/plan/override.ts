@@ -1,10 +1,12 @@
-// The command that overrides a gate, as remedies offer it.
+// The command that overrides a gate, for use in suggestions.
 
 const commandStart = 'dcosctl run resume --override '
 
 export const overrideCommand = (gate: string): string => `${commandStart}${gate} --reason '…'`
 
-/** For the remedy of a check, which does not know the gate that asks it. */
+/**
+ * A placeholder for a check's suggestion, since a check does not know its gate's id. `fillGateIdInHint` fills it in.
+ */
 export const overrideThisGate = overrideCommand('GATE')
 
 export const withGateId = (remedy: string, gate: string): string =>

@@ -2,7 +2,7 @@
 import type { DcosPlan } from './dcos-plan.ts'
 import type { Plan, PlanLock } from './types.ts'
 
-/** 0.1.0 and 0.2.0 had two words, under `kind`. */
+/** Maps each lock to the `kind` field of 0.1.0 and 0.2.0, which had only these two values. */
 const kinds: { readonly [L in PlanLock]: 'changing' | 'reading' } = {
   changing: 'changing',
   'changing-without-zookeeper': 'changing',

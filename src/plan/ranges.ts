@@ -4,13 +4,13 @@ interface Run {
   readonly first: string
   last: string
   length: number
-  /** The number in the name that counts up. */
+  /** The position of the number in the name that increases. */
   counts?: number
 }
 
 /**
- * Which number is one higher in `next`, if nothing else differs: `a9` and `a10`, `n-09.dc1` and
- * `n-10.dc1`.
+ * Returns the position of the number that is one higher in `next`, if nothing else differs: `a9` and `a10`, `n-09.dc1`
+ * and `n-10.dc1`.
  */
 function countedUp(name: string, next: string): number | undefined {
   const [a, b] = [name.split(/(\d+)/), next.split(/(\d+)/)]

@@ -18,7 +18,7 @@ import {
 } from './types.ts'
 import { line, nodeName } from './values.ts'
 
-/** Includes optional fields: a forgotten one would get lost in a journal. */
+/** Requires a schema for optional fields too, because a forgotten one would get lost in a journal. */
 type Fields<T> = { readonly [K in keyof T]-?: z.ZodType }
 
 const count = z.int().min(0)

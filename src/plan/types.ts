@@ -2,28 +2,27 @@
 import { z } from 'zod'
 import { line, nodeName, objectName, webUrl, znodePath } from './values.ts'
 
-/** Everything that follows a run shares the plan, so nobody may change it. */
+/** Makes a type deeply read-only. The plan is shared by everything that observes a run, so nothing may change it. */
 export type Immutable<T> = T extends object ? { readonly [K in keyof T]: Immutable<T[K]> } : T
 
-/** Names what is meant, e.g. `masters/m2/upgrade`, never a position. Unique in its plan. */
+/** A unique id that names the part's purpose, such as `masters/m2/upgrade`, never its position in the plan. */
 export type PartId = string
 
-/** As in the cluster file. */
+/** A node's name, as used in the cluster file. */
 export type NodeName = string
 
-/** `do` selects the performer. */
+/** The base type of all actions. `do` selects the action handler. */
 export interface ActionData {
   readonly do: string
 }
 
-/** `ask` selects the checker. */
+/** The base type of all checks. `ask` selects the code that evaluates the check. */
 export interface CheckData {
   readonly ask: string
 }
 
 /**
- * A gate's time limit in seconds: at most `within`, asking each `every`, until it was healthy for
- * `steady`.
+ * A gate's timing in seconds: poll every `every` for at most `within`, until the check has been healthy for `steady`.
  */
 export const timeLimit = z.strictObject({ within: z.number(), every: z.number(), steady: z.number() })
 export type TimeLimit = Immutable<z.infer<typeof timeLimit>>
@@ -33,7 +32,7 @@ export interface Step<A extends ActionData = ActionData> {
   readonly id: PartId
   readonly title: string
   readonly action: A
-  /** Its failure is a warning, and the run goes on. Only for a step that changes nothing in the cluster. */
+  /** If set, a failure is only a warning and the run continues. Only for a step that changes nothing in the cluster. */
   readonly optional?: true
 }
 
@@ -44,11 +43,11 @@ export interface Gate<C extends CheckData = CheckData> {
   readonly title: string
   readonly check: C
   readonly patience: TimeLimit
-  /** Why nobody can override it: it guards the last copy of something. */
+  /** If set, the gate can't be overridden, and this is the reason: it guards the last copy of something. */
   readonly noOverride?: string
 }
 
-/** Something is stopped between `open` and `close`. `close` always runs. */
+/** A block during which something is stopped: `open` stops it, and `close`, which always runs, starts it again. */
 export interface During<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   readonly kind: 'during'
   readonly id: PartId
@@ -63,32 +62,32 @@ export type LanePart<A extends ActionData = ActionData, C extends CheckData = Ch
   | Gate<C>
   | During<A, C>
 
-/** The parts for one node of a rolling. */
+/** The parts that a `rolling` runs for one node. */
 export interface Lane<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   readonly node: NodeName
   readonly parts: readonly LanePart<A, C>[]
 }
 
-/** How the next lane is chosen. Only the chooser reads it. `any` is for lanes that take nothing down. */
+/** The rule for choosing the next lane, which only the chooser reads. `any` is for lanes that take nothing down. */
 type Order = 'as-listed' | 'by-rank' | 'any'
 
-/** One lane per node: canaries one at a time, a soak, then up to `atMost` at once. */
+/** Work that goes node by node, in one lane each: canaries one at a time, a soak, then up to `atMost` at once. */
 export interface Rolling<A extends ActionData = ActionData, C extends CheckData = CheckData> {
   readonly kind: 'rolling'
   readonly id: PartId
   readonly title: string
   readonly order: Order
   readonly atMost: number
-  /** How many lanes run alone first. */
+  /** The number of lanes that run one at a time at the start. */
   readonly canaries: number
-  /** Seconds of waiting after the last canary. */
+  /** The time to wait after the last canary, in seconds. */
   readonly soak: number
   /**
-   * How many lanes may fail before no new one starts. The run pauses at the end of the rolling in
-   * any case.
+   * The number of lanes that may fail before no new one starts. After any failure, the run pauses at the end of the
+   * `rolling`.
    */
   readonly budget: { readonly failures: number }
-  /** How long the chooser may answer "wait" while no lane is running. */
+  /** The time limit for choosing the next node while no lane is running. */
   readonly patience: TimeLimit
   readonly lanes: readonly Lane<A, C>[]
 }
@@ -109,16 +108,16 @@ export interface Stage<A extends ActionData = ActionData, C extends CheckData = 
 export const acceptance = z.strictObject({ what: line, by: line, reason: z.string() })
 export type Acceptance = Immutable<z.infer<typeof acceptance>>
 
-/** Only `mirror` removes what the backup or the files lack; `merge` keeps what both have as it is. */
+/** Only `mirror` removes what the backup or the files lack. `merge` leaves existing items unchanged. */
 export const restoreMode = z.enum(['merge', 'overwrite', 'mirror'])
 export type RestoreMode = z.infer<typeof restoreMode>
 
-/** The options of the command line, to make the plan again. */
+/** The command-line options that produced a plan, so that it can be made again. */
 export const madeFrom = z.discriminatedUnion('command', [
   z.strictObject({ command: z.literal('upgrade'), scriptUrl: webUrl }),
   z.strictObject({
     command: z.literal('restore'),
-    /** Null if none is read. */
+    /** Null if the restore reads no backup. */
     backup: objectName.nullable(),
     only: line,
     at: line.nullable(),
@@ -126,27 +125,30 @@ export const madeFrom = z.discriminatedUnion('command', [
     how: restoreMode,
     node: nodeName.nullable(),
     identity: line.startsWith('/').nullable(),
-    /** Its name in the cluster file, if it was given. */
+    /** The store's name in the cluster file, if `--store` was given. */
     store: line.exactOptional(),
   }),
 ])
 export type MadeFrom = Immutable<z.infer<typeof madeFrom>>
 
 /**
- * `changing` runs exclude each other; `reading` ones run beside a paused run. `without-zookeeper`:
- * the lock must hold while ZooKeeper is down.
+ * The lock that a plan needs. `changing` runs exclude each other, and `reading` runs may start while another is paused.
+ * The `without-zookeeper` variants hold while ZooKeeper is down.
  */
 export const planLock = z.enum([
   'changing',
   'changing-without-zookeeper',
   'reading',
   'reading-without-zookeeper',
-  /** Only changes the store: each step checks again whether it is still allowed. */
+  /** No lock, for plans that change only the store. Each step checks again that it is still allowed. */
   'none',
 ])
 export type PlanLock = z.infer<typeof planLock>
 
-/** How many nodes of a rolling have work, and the seconds for each: as in that earlier run, else a guess. */
+/**
+ * The number of nodes with work in a `rolling`, and the seconds for each: measured in the earlier `run`, or else
+ * guessed.
+ */
 export interface Estimate {
   readonly of: PartId
   readonly nodes: number
@@ -155,23 +157,26 @@ export interface Estimate {
 }
 
 export interface Plan<A extends ActionData = ActionData, C extends CheckData = CheckData> {
-  /** Readers refuse versions that they don't know. */
+  /** The version of the plan format. Readers refuse versions that they don't know. */
   readonly format: 1
   readonly runbook: string
   readonly lock: PlanLock
-  /** After a failure: wait for the operator, or clean up and end. */
+  /** After a failure, `pause` waits for the operator, and `end` cleans up and ends the run. */
   readonly onFailure: 'pause' | 'end'
-  /** Every part is tried, also after a failure. Gates then protect nothing: only for plans that take nothing down. */
+  /**
+   * If set, every part is tried even after a failure. Gates then protect nothing, so use it only for plans that take
+   * nothing down.
+   */
   readonly keepGoing?: true
   readonly cluster: { readonly name: string; readonly id: string }
   readonly title: string
-  /** What a person types to start it, if the cluster's name does not say enough. */
+  /** The text that the operator must type to confirm, if the cluster's name is not specific enough. */
   readonly confirmWith?: string
-  /** What decides whether somebody wants this; shown before the stages. */
+  /** The key facts for deciding whether to run the plan, shown before the stages. */
   readonly summary?: { readonly title: string; readonly lines: readonly string[] }
-  /** For people: it decides nothing. */
+  /** Time estimates, for display only. */
   readonly estimates?: readonly Estimate[]
-  /** Such as expected fail-overs, the point of no return, and what does not survive. */
+  /** Notes for the operator, such as expected fail-overs, the point of no return, and what will be lost. */
   readonly notes: readonly string[]
   /** The notes that the final report repeats, such as data that a backup leaves out. */
   readonly reportNotes?: readonly string[]
@@ -185,11 +190,11 @@ export const verdict = z.object({
   well: z.boolean(),
   saw: z.string(),
   wanted: z.string(),
-  /** Nobody could find out. Then `well` is false, but nothing may be wrong. */
+  /** Set if the check could not find out. `well` is then false, although there may be no problem. */
   unknown: z.literal(true).exactOptional(),
-  /** May contain `overrideThisGate`. */
+  /** A suggested fix, which may contain `overrideCommandTemplate`. */
   remedy: z.string().exactOptional(),
-  /** Apps that were there when the plan was made. */
+  /** Apps that existed when the plan was made, and have been deleted since. */
   deleted: z.array(z.string()).exactOptional(),
 })
 export type Verdict = Immutable<z.infer<typeof verdict>>

@@ -4,7 +4,7 @@ import type { Action } from './actions.ts'
 import type { Check } from './checks.ts'
 import type { Gate, Lane, LanePart, NodeName, Part, Rolling, Stage, Step, TimeLimit } from './types.ts'
 
-/** Its id is completed by its stage or lane. */
+/** A part whose id does not yet have the prefix of its stage or lane. */
 type Unnamed<P extends { readonly id: string }> = P
 
 export const step = (id: string, title: string, action: Action): Unnamed<Step<Action>> => ({
@@ -24,7 +24,7 @@ export const gate = (id: string, title: string, check: Check, patience: TimeLimi
   patience,
 })
 
-/** `because` is shown to an operator who tries to override it. */
+/** Makes a gate impossible to override. `because` is shown to an operator who tries. */
 export const neverOverridden = (because: string, asked: Gate<Check>): Unnamed<Gate<Check>> => ({
   ...asked,
   noOverride: because,
@@ -51,7 +51,7 @@ export function rolling(
   return { kind: 'rolling', id, title, ...rules, lanes: named }
 }
 
-/** `stages` leaves out stages without parts. */
+/** Builds a stage and prefixes the ids of its steps and gates. `nonEmptyStages` leaves out stages without parts. */
 export const stage = (id: string, title: string, parts: readonly Part<Action, Check>[]): Stage<Action, Check> => ({
   id,
   title,
@@ -61,5 +61,5 @@ export const stage = (id: string, title: string, parts: readonly Part<Action, Ch
 export const stages = (...all: readonly Stage<Action, Check>[]): readonly Stage<Action, Check>[] =>
   all.filter(({ parts }) => parts.some(part => part.kind !== 'rolling' || part.lanes.length > 0))
 
-/** Leaves out notes whose condition is false: `notes(count > 0 && `${count} failed`)`. */
+/** Drops the texts whose condition is false: `omitFalse(count > 0 && 'some failed')`. */
 export const notes = (...all: readonly (string | false)[]): readonly string[] => all.filter(note => note !== false)

@@ -10,7 +10,7 @@ import { abandonRun } from './resume.ts'
 
 export const processDied = 'its process died, and backups are not resumed'
 
-/** Starts their services and releases their locks, since nobody resumes a backup. */
+/** Restarts the services of crashed backups and releases their locks, since nobody resumes a backup. */
 export async function abandonCrashedBackups(world: World): Promise<void> {
   const runs = await listRuns(runsFolder(process.env, world.file.cluster.name))
   for (const listed of runs) {
@@ -22,10 +22,10 @@ export async function abandonCrashedBackups(world: World): Promise<void> {
       const { outcome } = await abandonRun(world, run, processDied, { quiet: true })
       if (outcome.run === 'failed') throw new Failed(outcome.stop.reason)
     } catch (error) {
-      if (error instanceof Claimed) continue // Its process lives.
-      // The backup may have stopped the only ZooKeeper, which its node will start again.
+      if (error instanceof Claimed) continue // The backup's process is still alive.
+      // The backup may have stopped the only ZooKeeper, which a timer on its node will restart.
       if (error instanceof NoServer) continue
-      // Its lock is gone and its services run. With an open journal, every night would try again.
+      // The lock is gone and the services are running. Close the journal, or every later backup would try this again.
       if (error instanceof NoClaim) await closeJournal(folder, state, processDied)
       else process.emitWarning(`Backup ${run} was interrupted and can't be cleaned up: ${because(error)}`)
     }

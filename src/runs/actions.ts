@@ -1,4 +1,4 @@
-// All actions by name. A missing one does not compile.
+// The handler of each action, by name. A missing one is a compile error.
 
 import { recordingWritten } from '../backup/copy/lost.ts'
 import { recordingRemoval } from '../backup/copy/remove.ts'

@@ -1,4 +1,4 @@
-// Finds out what a run that has paused or ended leaves for its operator.
+// Finds the loose ends that a paused or ended run leaves for its operator.
 import { because } from '../base/errors.ts'
 import { adviceOnRunningStep } from '../cluster/context/step-advice.ts'
 import { masterNames, type World } from '../cluster/context/world.ts'
@@ -12,9 +12,9 @@ import type { RunResult } from './drive.ts'
 import { findFrozenSettings } from './frozen-settings.ts'
 
 interface Aftermath {
-  /** Of a pause: settings in which its plan and the cluster file differ, a sentence each. */
+  /** For a paused run: a sentence for each setting in which its plan and the cluster file differ. */
   readonly frozen?: readonly string[]
-  /** Of an abandoned run. */
+  /** For an abandoned run: the steps that are still running on nodes. */
   readonly running?: RunningSteps
 }
 
@@ -47,7 +47,7 @@ function nodesWithUnfinishedStep({ plan, steps, dropped }: RunState): readonly N
   return [...nodes].filter(node => !dropped.has(node))
 }
 
-/** Without its journal, nobody knows where a run has worked: so this asks every node. */
+/** Asks every node, because without the journal nobody knows where the run was working. */
 export async function findStepsOfLostRun(world: World): Promise<RunningSteps> {
   if (world.file.members) return { steps: [], unknown: [] }
   const found = await discoverAgents(world).then(
@@ -61,7 +61,7 @@ export async function findStepsOfLostRun(world: World): Promise<RunningSteps> {
   return { steps, unknown: [...unknown, ...found.unknown] }
 }
 
-/** More would push the rest of the answer off the screen; `--json` has all. */
+/** More would push the rest of the output off the screen. `--json` lists them all. */
 const maxShown = 3
 
 export function explainRunningSteps({ steps, unknown }: RunningSteps): {

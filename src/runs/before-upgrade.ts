@@ -1,4 +1,4 @@
-// "May we upgrade tonight?" Asks once what an upgrade asks before it begins. Changes nothing.
+// Answers "can we upgrade now?" by running an upgrade's initial checks once. Changes nothing.
 import { because, DcosctlError, Failed, remedyOf } from '../base/errors.ts'
 import { points } from '../base/text/wrap.ts'
 import type { Report } from '../cli/base-command.ts'
@@ -19,12 +19,15 @@ export interface Obstacle {
   readonly remedy: string | null
 }
 
-/** Every node downloads the script. */
+/** The timeout is long because every node downloads the script. */
 const timeoutMs = 10 * 60_000
 
 type Question = readonly [id: string, title: string, answer: Promise<Omit<Verdict, 'wanted'>>]
 
-/** The gates of the first stage, the lock, steps that still run, and the store. Whether the store takes a write, only a write could tell. */
+/**
+ * Checks the gates of the first stage, the lock, running steps and the store. It can't know whether the store is
+ * writable without writing.
+ */
 export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonly Obstacle[]> {
   const signal = AbortSignal.timeout(timeoutMs)
   const ask = <A extends Check['ask']>(check: Extract<Check, { ask: A }>) => checkers[check.ask](check, world, signal)
@@ -45,7 +48,7 @@ export async function obstaclesTo(plan: DcosPlan, world: World): Promise<readonl
       saw: because(error),
       remedy: remedyOf(error),
     }))
-    // Advice about an override is for a run.
+    // Drop a suggestion to override the gate, which only makes sense during a run.
     return well
       ? []
       : [{ id, says: `"${title}" fails: ${saw}`, remedy: offersOverride(remedy) ? null : (remedy ?? null) }]
@@ -61,11 +64,11 @@ export const sayReadiness = (obstacles: readonly Obstacle[]): string =>
 interface Readiness {
   readonly ready: boolean
   readonly obstacles: readonly Obstacle[]
-  /** What the upgrade will want after `--accept`. */
+  /** The risks that the upgrade will require with `--accept`. */
   readonly toAccept: readonly string[]
 }
 
-/** An upgrade that can't even be planned is a no. */
+/** An upgrade that can't even be planned counts as not ready. */
 export async function checkBeforeUpgrade(world: World, scriptUrl: string | undefined): Promise<Report<Readiness>> {
   const flags = { scriptUrl, accept: ['undocumented-path', 'single-master-outage'], reason: 'only asked' }
   const { obstacles, toAccept } = await planUpgrade(world, flags, 'nobody').then(

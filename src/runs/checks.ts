@@ -1,4 +1,4 @@
-// All checks by name. A missing one does not compile.
+// The implementation of each check, by name. A missing one is a compile error.
 
 import type { World } from '../cluster/context/world.ts'
 import { agentJoined } from '../cluster/gates/agent-joined.ts'

@@ -29,7 +29,7 @@ async function byRankNow(waiting: readonly NodeName[], world: World): Promise<Ch
   const [only, ...others] = waiting
   if (only && others.length === 0) return chooseLast(only, world)
   const leads = await whoLeads(world)
-  // Without a leader no rank is known: a new one that still recovers would look like a standby.
+  // Wait for a leader before ranking: a new leader that is still recovering would look like a standby.
   if (![...leads.values()].some(what => what.includes('mesos'))) return { wait: 'no Mesos master is leading' }
   const ranked = byRank(waiting.map(name => ({ name, leads: leads.get(name) ?? [] })))
   const [next, ...later] = ranked
@@ -39,7 +39,7 @@ async function byRankNow(waiting: readonly NodeName[], world: World): Promise<Ch
   return { start: next.name, because: `${sayLeads(next.leads)}${rest}` }
 }
 
-/** Nothing to rank. It may be unhealthy itself, after a failed try; its gates find out. */
+/** The last master needs no ranking. It may be unhealthy after a failed attempt, but its gates check that. */
 async function chooseLast(node: NodeName, world: World): Promise<Choice> {
   const leads = await whoLeads(world).catch(() => undefined)
   const what = leads?.get(node)
@@ -47,8 +47,8 @@ async function chooseLast(node: NodeName, world: World): Promise<Choice> {
 }
 
 /**
- * Agents that are down for any other reason count too, and so do those on which a step of any run still runs. Those that
- * somebody drained don't: no task misses them.
+ * The limit on agents that are down also counts those that are down for another reason, or running a step of any run.
+ * Drained agents don't count, since no task depends on them.
  */
 async function asListed(
   { atMost, lanes }: Rolling<Action, Check>,
@@ -57,10 +57,11 @@ async function asListed(
 ): Promise<Choice> {
   const { agents: listed, unreachable } = await readAgents(world)
   const agents = listed.map(agent => ({ ...agent, name: nameOfAgent(world, agent) }))
-  // Mesos keeps old ids for weeks. A run that was let pass with them could not be told so here.
+  // Count lost agents only if the run has verified that there were none. Mesos keeps old ids for weeks, and there is no
+  // override here as there is at a gate.
   const lost = unreachable > 0 && hasVerified?.('agents-registered') ? await findLostAgents(world) : []
   const up = new Set(agents.flatMap(({ name, standing }) => (standing === 'not active' ? [] : [name])))
-  // No gate watches a node whose lane has stopped, and it may have come back.
+  // Clear agents that are back. No gate does that for a node whose lane has stopped.
   for (const node of up) clearAbsence(world, node)
   const found = await findBusyNodes(world, { again: stopped, up })
   const counts = (node: NodeName) => !underWay.includes(node) && !dropped?.has(node)

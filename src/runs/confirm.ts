@@ -6,7 +6,10 @@ import { askPerson } from '../cli/ask-person.ts'
 import type { DcosPlan } from '../plan/dcos-plan.ts'
 import { planText } from '../plan/text.ts'
 
-/** Shows the whole plan before it asks. @throws as `confirm` */
+/**
+ * Shows the whole plan, then asks for confirmation.
+ * @throws the same errors as `confirmByTypingName`
+ */
 export async function confirmPlan(plan: DcosPlan, given: string | undefined): Promise<void> {
   const { confirmWith, cluster, summary } = plan
   if (confirmWith !== undefined && given === cluster.name)

@@ -31,12 +31,12 @@ export interface RunFlags {
   readonly quiet?: boolean | undefined
 }
 
-/** How a run ended or paused, and the state in its journal. */
+/** The outcome of a run that has ended or paused, and the state in its journal. */
 export interface RunResult {
   readonly run: string
   readonly outcome: RunOutcome
   readonly state: RunState
-  /** It had ended before; only its lock was left. */
+  /** Set if the run had already ended, and only its lock had to be released. */
   readonly onlyReleased?: true
 }
 
@@ -64,7 +64,7 @@ export async function drive(
   }
   try {
     const outcome = await shown().catch(async error => {
-      // Internal error, or a journal that can't be written. A run that has begun is paused.
+      // After an internal error or a journal write failure, a run that has started keeps its lock as paused.
       await taken.release((await hasBegun(journal)) ? 'waits' : 'ended')
       throw error
     })
@@ -84,7 +84,7 @@ export async function drive(
   }
 }
 
-/** What the run did is done, whatever becomes of its lock. */
+/** Creates the error for a lock that can't be released. The run's own work is not affected. */
 function stillLocked({ path }: JournalFile, { run: ended }: RunOutcome, cause: unknown): DcosctlError {
   const run = basename(dirname(path))
   return new DcosctlError('PAUSED_LOCK', {
@@ -119,7 +119,7 @@ function portsFor(
   }
 }
 
-/** A run without a first record can't be resumed, so it must not keep the lock. */
+/** Returns true if the journal has a record. A run without one can't be resumed, so it must not keep the lock. */
 export const hasBegun = async ({ path }: JournalFile): Promise<boolean> =>
   readJournal(dirname(path)).then(
     records => records.length > 0,

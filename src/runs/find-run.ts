@@ -6,23 +6,26 @@ import { DamagedJournal } from '../engine/journal.ts'
 import { type ListedRun, latestUnfinished, readRun, runsFolder } from '../engine/runs.ts'
 import { fold, type RunState } from '../engine/state.ts'
 
-/** One whose journal can be read. */
+/** A run whose journal could be read. */
 export type KnownRun = Extract<ListedRun, { state: RunState }>
 
-/** @throws DcosctlError USAGE if there is none, or the error that makes its journal unreadable */
+/**
+ * Loads the named run, or else the latest unfinished one.
+ * @throws DcosctlError USAGE if there is none, or the error that makes its journal unreadable
+ */
 export async function knownRun(cluster: string, named: string | undefined): Promise<KnownRun> {
   const found = await find(cluster, named)
   if ('unreadable' in found) throw found.unreadable
   return found
 }
 
-/** The same, for commands that don't need the cluster. */
+/** Like `loadRun`, but reads the cluster file first. For commands that don't connect to the cluster. */
 export async function runOf(flags: ConfigFlag, named: string | undefined): Promise<KnownRun> {
   const { cluster } = await loadConfig(flags)
   return knownRun(cluster.name, named)
 }
 
-/** As `knownRun`, but reads a damaged journal up to the damage: enough to end the run. */
+/** Like `loadRun`, but reads a damaged journal up to the damage, which is enough to end the run. */
 export async function readableRun(cluster: string, named: string | undefined): Promise<KnownRun> {
   const found = await find(cluster, named)
   if (!('unreadable' in found)) return found
@@ -51,7 +54,7 @@ async function find(cluster: string, named: string | undefined) {
     state: 'Nothing was changed.',
     next: [
       'see all runs:  dcosctl run list',
-      // It may be on another workstation, or have died before it wrote to its journal.
+      // The run may be on another workstation, or may have died before it wrote to its journal.
       'see who holds the lock, and how to continue:  dcosctl status',
     ],
   })
@@ -59,7 +62,10 @@ async function find(cluster: string, named: string | undefined) {
 
 const releaseOf = (run: string): string => `dcosctl run abandon ${run} --lost --reason …`
 
-/** A lost run has no journal here, so you must name it. @throws DcosctlError USAGE */
+/**
+ * A lost run has no journal here, so the operator must name it.
+ * @throws DcosctlError USAGE
+ */
 export function lostRun(named: string | undefined): string {
   if (named !== undefined) return named
   throw wrongUsage(

@@ -47,7 +47,9 @@ function ofAgents(plan: DcosPlan, { upgrade: { agents } }: ClusterFile): readonl
   ]
 }
 
-/** Checks that every runbook gives the same one of the three time limits. */
+/**
+ * Returns which of the three configured timeouts a check uses, for the checks that get the same one in every runbook.
+ */
 function patienceKindOf(check: CheckData): 'cluster' | 'master' | 'agent' | undefined {
   if (check.ask === 'node-is-well') return 'role' in check && check.role === 'master' ? 'master' : 'agent'
   if (check.ask === 'member-is-filled') return 'master'

@@ -1,4 +1,4 @@
-// Finds the run that a report is about, and makes the page.
+// Finds the run to report on, and renders its HTML page.
 
 import { runPage } from '../cli/progress/run-page.ts'
 import { readJournal } from '../engine/journal-file.ts'
@@ -6,7 +6,10 @@ import { listRuns, runsFolder } from '../engine/runs.ts'
 import { type KnownRun, knownRun } from './find-run.ts'
 import { sayStatus } from './report.ts'
 
-/** Without a name the latest upgrade or restore: backups don't wait for people. @throws as `knownRun` */
+/**
+ * Returns the named run, or else the latest run that can pause, such as an upgrade or restore. Backups never pause.
+ * @throws the same errors as `loadRun`
+ */
 export async function runToReport(cluster: string, named: string | undefined): Promise<KnownRun> {
   if (named !== undefined) return knownRun(cluster, named)
   const runs = await listRuns(runsFolder(process.env, cluster))

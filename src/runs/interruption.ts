@@ -1,8 +1,8 @@
-// Handles Ctrl-C and other signals: once stops at the next safe point, twice leaves at once.
+// Handles Ctrl-C and other signals. The first stops the run at the next safe point, and the second exits at once.
 import { isSighupIgnored } from '../base/nohup.ts'
 import type { Interruption } from '../engine/ports.ts'
 
-/** Ctrl-C has no reason of its own: it is the operator's decision. */
+/** The reason to report for each signal. Ctrl-C needs none, since it is the operator's own decision. */
 const reasons = {
   SIGINT: undefined,
   SIGTERM: 'dcosctl received SIGTERM',
@@ -15,7 +15,7 @@ export interface Listening extends Interruption {
   off(): void
 }
 
-/** Call it before taking the lock, so that no signal ends the process while it has it. */
+/** Call this before taking the lock, so that no signal kills the process while it holds the lock. */
 export function listen(): Listening {
   const signals: readonly Signal[] = isSighupIgnored(process.env)
     ? ['SIGINT', 'SIGTERM']
@@ -27,8 +27,8 @@ export function listen(): Listening {
   function hear(signal: Signal): void {
     first ??= signal
     if (signal === 'SIGHUP') {
-      // A closed terminal sends it twice, through the shell and through the kernel. The second one
-      // must neither leave the step nor end the process while it cleans up.
+      // A closed terminal sends SIGHUP twice, through the shell and through the kernel. The second one must neither
+      // detach from the step nor kill the process during clean-up.
       process.on(signal, () => {}).off(signal, hear)
       stop.abort()
     } else (stop.signal.aborted ? detach : stop).abort()

@@ -1,11 +1,11 @@
-// Refuses journals that others can write: they say what root does on every node.
+// Refuses journals that other users can write, because a journal decides what root does on every node.
 import { lstat, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type DcosctlError, refused } from '../base/errors.ts'
 import { currentUser } from '../cluster/config/file-trust.ts'
 import { journalPath } from '../engine/journal-file.ts'
 
-/** Folders of dcosctl above the folder of a run: `dcosctl/<cluster>/runs`. */
+/** The number of dcosctl's own folders above a run's folder: `dcosctl/<cluster>/runs`. */
 const foldersAbove = 3
 
 const othersWrite = 0o022

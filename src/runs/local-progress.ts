@@ -4,7 +4,7 @@ import { runProgress } from '../cli/progress/progress.ts'
 import { readJournal } from '../engine/journal-file.ts'
 import type { ListedRun } from '../engine/runs.ts'
 
-/** Undefined for a run of another workstation, or one that is not working on nodes right now. */
+/** Returns a progress line, or undefined for a run of another workstation or one that is not working on nodes now. */
 export async function progressHere(listed: ListedRun): Promise<string | undefined> {
   if (!('state' in listed) || listed.state.status.is !== 'running') return undefined
   const records = await readJournal(listed.folder)

@@ -29,7 +29,7 @@ export const membership: Membership<Action, Check, World> = {
     const missing = planned.filter(({ id }) => !up.has(id))
     const gone = missing.length === 0 ? [] : (await registryOf(await leadingMesos(world))).gone
     const goneIds = new Set(gone.map(({ id }) => id))
-    // Those that the plan does not know hold up its gates all the same.
+    // Include missing agents that are not in the plan, because they block its gates too.
     const plannedIds = new Set(planned.map(({ id }) => id))
     const others = [
       ...agents.filter(({ id }) => !up.has(id)).map(agent => ({ node: nameOfAgent(world, agent), id: agent.id })),
@@ -51,7 +51,7 @@ export const membership: Membership<Action, Check, World> = {
   },
 }
 
-/** Agents that have joined and were lost again. Nobody can tell what they run. */
+/** Returns agents that joined during the run and became unreachable again. Their version is unknown. */
 async function findLostNewcomers(
   plan: DcosPlan,
   world: World,
@@ -66,9 +66,12 @@ async function findLostNewcomers(
     .map(agent => ({ node: nameOfLostAgent(agent), saw: "is unreachable, and can't be checked", lostId: agent.id }))
 }
 
-/** Undefined unless the plan goes from node to node and compares the agents. A reinstallation itself marks old ids gone. */
+/**
+ * Returns the plan's agents, or undefined unless it goes node by node and compares the agents. A reinstall is excluded,
+ * since it marks old ids gone itself.
+ */
 function plannedAgents(plan: DcosPlan): Baseline['agents'] | undefined {
-  // A restart has no rolling if Mesos had lost all agents.
+  // A restart plan has no `rolling` if Mesos had lost all agents.
   const isNodeByNode = rollingsOf(plan).length > 0 || plan.runbook === 'restart-nodes'
   return isNodeByNode && baselinesOf(plan).length > 0 ? agentsKnownTo(plan) : undefined
 }
@@ -78,11 +81,11 @@ const baselinesOf = ({ stages }: DcosPlan): readonly Baseline[] =>
     .flatMap(({ parts }) => parts)
     .flatMap(part => (part.kind === 'gate' && part.check.ask === 'as-before' ? [part.check.baseline] : []))
 
-/** Those that the plan works on, and those that its gates only wait for. */
+/** Returns the agents that the plan works on, and those that its gates only wait for. */
 export const agentsKnownTo = (plan: DcosPlan): Baseline['agents'] =>
   baselinesOf(plan).flatMap(({ agents, otherAgents = [] }) => [...agents, ...otherAgents])
 
-/** Of an upgrade or a new configuration. */
+/** Returns the script of a plan that upgrades or reconfigures nodes. */
 export function scriptOf({ stages }: DcosPlan): UpgradeScript | undefined {
   const steps = stages
     .flatMap(({ parts }) => parts)

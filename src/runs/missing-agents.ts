@@ -1,4 +1,4 @@
-// Says what to do about agents that a run misses, has on hold, or did not know.
+// Suggests what to do about agents that are missing, on hold, or new since the run was planned.
 import { DcosctlError } from '../base/errors.ts'
 import { listSome } from '../base/text/list-some.ts'
 import { withoutCredentials } from '../base/without-credentials.ts'
@@ -20,7 +20,7 @@ const forgetCommand = (id: string): string =>
 const laneOf = ({ rollings }: RunState, node: NodeName) =>
   [...rollings.values()].flatMap(({ lanes }) => lanes.get(node) ?? [])[0]
 
-/** `explainsPause`: the run waits for nothing but these agents, so that general advice would only lead back here. */
+/** `explainsPause` is true if the run waits only for these agents, so that general hints would not help. */
 export function adviceOnMissingAgents(
   stop: Stop,
   state: RunState,
@@ -42,7 +42,8 @@ export function adviceOnMissingAgents(
     const lane = laneOf(state, node)
     return lane?.is === 'stopped' && lane.stop.part === stop.part
   })
-  // A torn installation has its own repair, and a lane's other gates know why their agent does not come back.
+  // Leave the advice to others for an interrupted installation, which has its own repair, and for gates that already
+  // know why their agent is not back.
   const isSilent =
     inLane && !stop.canRepair && (stop.why === 'step' || gateOf(state.plan, stop.part)?.check.ask === 'attributes-kept')
   const waitsAtRolling = atRolling !== undefined && stop.remedy === undefined && absent.length + held.length > 0
@@ -52,7 +53,7 @@ export function adviceOnMissingAgents(
   return { next: [...bringBack, ...aboutAbsent, ...aboutHeld], explainsPause }
 }
 
-/** Nodes that joined during a run are never touched by it: its plan did not show them. */
+/** Returns an error if nodes joined during the run. The run never touches them, because its plan did not show them. */
 export function finishedWithNodesBehind(state: RunState): DcosctlError | undefined {
   const { run, plan, status } = state
   const behind = status.is === 'finished' ? (status.behind ?? []) : []

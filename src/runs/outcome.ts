@@ -1,4 +1,4 @@
-// Explains how a run ended: the state of the cluster, and what to type next.
+// Explains how a run ended: the state of the cluster, and what to do next.
 
 import { type Code, DcosctlError } from '../base/errors.ts'
 import { listSome } from '../base/text/list-some.ts'
@@ -26,7 +26,7 @@ const codes: { readonly [W in Stop['why']]: Code } = {
   interrupted: 'INTERRUPTED',
 }
 
-/** Undefined if the run has finished, and no node is behind. */
+/** Returns the error to report for a run, or undefined if it was abandoned, or finished without missing a node. */
 export function runError({ run, outcome, state, frozen = [] }: ExplainedRun): DcosctlError | undefined {
   switch (outcome.run) {
     case 'finished':
@@ -40,13 +40,16 @@ export function runError({ run, outcome, state, frozen = [] }: ExplainedRun): Dc
   }
 }
 
-/** The manifest is written last, in this step. */
+/**
+ * Returns true if the `take-backup` step has finished. That step writes the manifest last, so the backup is then
+ * complete.
+ */
 export const isBackupTaken = ({ plan, steps }: RunState): boolean =>
   plan.stages
     .flatMap(({ parts }) => parts)
     .some(part => part.kind === 'step' && part.action.do === 'take-backup' && steps.get(part.id)?.is === 'finished')
 
-/** For a run that stopped after its backup was complete. */
+/** Creates the error for a run that stopped after its backup was complete. */
 export function stoppedAfterBackup(run: string, { why, reason }: Stop): DcosctlError {
   return new DcosctlError(why === 'interrupted' ? 'INTERRUPTED' : 'FAILED', {
     what: `Backup ${run} is complete, but then: ${reason}.`.replace(/\.\.$/, '.'),
@@ -68,8 +71,8 @@ const paused = (run: string, stop: Stop, state: RunState, frozen: readonly strin
   })
 
 /**
- * What to type about a paused run, on the workstation that has its journal.
- * @param hasFrozenSettings whether its plan and the cluster file differ
+ * Returns suggested commands for a paused run, on the workstation that has its journal.
+ * @param hasFrozenSettings true if the plan's settings and the cluster file differ
  */
 export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = false): readonly string[] {
   const resume = advisesAbandoning(stop.remedy)
@@ -85,7 +88,7 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
       abandon,
     ]
   const aboutAgents = adviceOnMissingAgents(stop, state)
-  // Neither an override nor an answer helps a node that is not there.
+  // If the cause is a missing node, neither an override nor `run resolve` helps.
   if (aboutAgents.explainsPause) return [...aboutAgents.next, resume, abandon]
   if (gateOf(state.plan, stop.part)?.check.ask === 'operator-agrees')
     return [
@@ -96,7 +99,7 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
     gate: [
       'find out more:  dcosctl check',
       resume,
-      // If no node can go next, the run waits for a choice, not at a gate.
+      // Offer an override only at a real gate. If no node can go next, the run stops at the `rolling` instead.
       ...(canOverride(state, stop.part) && !offersOverride(stop.remedy)
         ? [`or continue although the check fails:  ${overrideCommand(stop.part)}`]
         : []),
@@ -113,7 +116,7 @@ export function nextWhenPaused(stop: Stop, state: RunState, hasFrozenSettings = 
     'claim-lost': ['see who holds the lock:  dcosctl status', resume],
     interrupted: ['continue:  dcosctl run resume'],
   }
-  // In doubt, the remedy is the command that is printed below anyway.
+  // For a step in doubt, the suggestion is the command that is printed below anyway.
   const first = stop.remedy === undefined || stop.why === 'in-doubt' ? [] : [stop.remedy]
   return [...first, ...aboutAgents.next, ...next[stop.why], abandon]
 }
@@ -138,7 +141,10 @@ function failed({ stop }: Extract<RunOutcome, { run: 'failed' }>, { plan, during
   })
 }
 
-/** Without them, the next try would take another kind of backup, or be refused. */
+/**
+ * Returns the `--way` and `--accept` flags for a retry, which would otherwise take another kind of backup or be
+ * refused.
+ */
 function wayFlags({ runbook, stages, accepted }: Plan): string {
   if (runbook !== 'backup') return ''
   const ways = stages
@@ -150,7 +156,7 @@ function wayFlags({ runbook, stages, accepted }: Plan): string {
 
 const leftDown = 'A service may still be stopped; its node starts it again within 5 min. Earlier backups are unchanged.'
 
-/** By runbook: what to say about a run that ended without its result. */
+/** The messages for a run that failed, by runbook. */
 const withoutResult: { readonly backup: NoResult; readonly [runbook: string]: NoResult | undefined } = {
   backup: {
     what: 'The backup failed',
@@ -212,7 +218,7 @@ interface NoResult {
 
 const say = (nodes: readonly string[]): string => listSome(ranges(nodes.toSorted(compareNames)))
 
-/** The state of the nodes, a sentence for each rolling part that has begun. */
+/** Describes the state of the nodes, in one sentence for each `rolling` that has started. */
 function stateOfNodes(state: RunState): string {
   const { plan, rollings } = state
   const data = sayDataInPlace(state)
@@ -239,7 +245,7 @@ function stateOfNodes(state: RunState): string {
     : sayDone(state)
 }
 
-/** For plans without nodes. */
+/** Counts the finished steps, for plans that don't go node by node. */
 function sayDone({ steps }: RunState): string {
   const done = [...steps.values()].filter(({ is }) => is === 'finished').length
   return `${done} of ${steps.size} steps ${done === 1 ? 'is' : 'are'} done.`

@@ -1,4 +1,4 @@
-// Releases locks that ended runs, or killed processes of this workstation, have left, if no decision is needed.
+// Releases stale locks of ended runs and of killed processes on this workstation, unless the operator has to decide.
 
 import { existsSync } from 'node:fs'
 import { whoami } from '../cli/whoami.ts'
@@ -12,7 +12,10 @@ import { readRun, runFolder, runsFolder } from '../engine/runs.ts'
 import { processDied } from './abandon-crashed-backups.ts'
 import { abandonRun, releaseUnbegun } from './resume.ts'
 
-/** If such a lock blocks `work`, releases it and tries again. @throws as `work` */
+/**
+ * Runs `work`. If a stale lock blocks it, releases the lock and tries again.
+ * @throws the errors of `work`
+ */
 export async function releasingLeftovers<T>(world: World, work: () => Promise<T>): Promise<T> {
   try {
     return await work()
@@ -24,12 +27,12 @@ export async function releasingLeftovers<T>(world: World, work: () => Promise<T>
   }
 }
 
-/** Returns false if the process is alive, or you have to decide what becomes of the run. */
+/** Returns false if the process is alive, or if the operator has to decide what happens to the run. */
 async function release(world: World, claim: ClaimNode, isDriven: boolean): Promise<boolean> {
   const { run, who } = claim
   if (await hasEndedOnDisks(world, run)) return releaseWithNewSession(world, run)
   const me = whoami()
-  // Without a driver the process id means nothing: after a reboot another program may have it.
+  // Check the pid only if the lock has an active process: after a reboot, another program may have that pid.
   if (who.host !== me.host || (isDriven && processAlive(who.pid))) return false
   const runs = runsFolder(process.env, world.file.cluster.name)
   if (!existsSync(runFolder(runs, run))) return false

@@ -17,12 +17,12 @@ import { startRun } from './start.ts'
 
 export interface PlanRunFlags extends RunFlags {
   readonly plan: boolean
-  /** Where to save the plan. */
+  /** The file to save the plan to. */
   readonly out?: string | undefined
   readonly confirm?: string | undefined
 }
 
-/** Returns what `--json` prints. */
+/** Makes the plan, then shows or runs it. Returns the output for `--json`. */
 export const planAndRun = (
   command: BaseCommand,
   flags: PlanRunFlags & ConfigFlag,
@@ -30,7 +30,7 @@ export const planAndRun = (
 ): Promise<PlanJson | RunEnding> =>
   withWorld(flags, async world => showOrRun(command, world, await makePlan(world), flags))
 
-/** `before`: called between your answer and the start. */
+/** `before` is called after the confirmation and before the run starts. */
 export async function showOrRun(
   command: BaseCommand,
   world: World,
@@ -49,7 +49,7 @@ export async function showOrRun(
   return command.report(reportRun(await repairIfAgreed(world, await startRun(world, plan, flags), flags)))
 }
 
-/** Such a plan looks fine, and would wait at its first check. That of an upgrade says so above. */
+/** Warns that a plan that looks fine would wait at its first check. An upgrade's plan already says so itself. */
 async function warnOfDeployments(
   world: World,
   { stages, madeFrom }: DcosPlan,

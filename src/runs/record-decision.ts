@@ -13,7 +13,10 @@ import type { KnownRun } from './find-run.ts'
 export const overrideGate = (state: RunState, gate: string, reason: string): RunEvent =>
   override(state, gate, whoDecides(), reason)
 
-/** `run resolve`. @throws Refused; DcosctlError REFUSED for a step that can't repair anything */
+/**
+ * Returns the event for `run resolve`.
+ * @throws RunRefusedError; DcosctlError REFUSED for a step that can't repair anything
+ */
 export function resolveStep(state: RunState, part: string, as: Resolution, by: string, reason: string): RunEvent {
   const event = resolve(state, part, as, by, reason)
   if (as !== 'repair' || stepOf(state.plan, part)?.action.do === 'upgrade-node') return event

@@ -9,7 +9,7 @@ import { knownRun } from './find-run.ts'
 import { resolveStep } from './record-decision.ts'
 import { resumeRun } from './resume.ts'
 
-/** Where nobody can be asked, the run stays paused, and its report says what to type. */
+/** Without a terminal to ask on, the run stays paused, and its report says what to do. */
 export async function repairIfAgreed(world: World, result: ExplainedRun, flags: RunFlags): Promise<ExplainedRun> {
   const { run, outcome } = result
   const canAsk = process.stdin.isTTY && process.stderr.isTTY

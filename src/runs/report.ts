@@ -39,7 +39,10 @@ export const runRows = (runs: readonly ListedRun[]): readonly RunRow[] =>
     return { run: listed.run, status: sayStatus(listed.state), title: `${plan.title}.${why}`, lastAt: listed.lastAt }
   })
 
-/** A journal says "running" for ever if its process was killed. That can be seen on the host where it ran. */
+/**
+ * A journal says "running" forever if its process was killed. On the host where it ran, this returns "interrupted"
+ * instead.
+ */
 export function sayStatus({ status, drivers }: RunState): string {
   const last = drivers.at(-1)
   const isDead = last !== undefined && last.host === whoami().host && !processAlive(last.pid)
@@ -55,7 +58,10 @@ export function runTable(runs: readonly RunRow[], colours: boolean): string {
   return table(['run', 'status', 'what'], rows, [23, 11], colours)
 }
 
-/** Files of ZooKeeper and Mesos fit only the version that wrote them, and the next backup lacks what was deleted. */
+/**
+ * Suggests a new backup after an upgrade, since ZooKeeper and Mesos files fit only the version that wrote them. Also
+ * suggests restoring deleted apps, which the next backup would lack.
+ */
 function afterwards(run: string, state: RunState): readonly string[] {
   const deleted = [...state.gates.values()].flatMap(({ verdict }) => verdict?.deleted ?? [])
   const backup = isBackupTaken(state) ? run : 'latest'
@@ -76,11 +82,11 @@ export interface RunEnding {
   readonly run: string
   readonly status: RunResult['outcome']['run']
   readonly stop?: Stop
-  /** Agents that joined during the run, and lack what it gave to all others. */
+  /** Agents that joined during the run, and so lack the change that it made on all others. */
   readonly behind?: readonly NodeBehind[]
   /** Agents of the plan that have ceased to exist. */
   readonly dropped?: readonly NodeName[]
-  /** Steps that still run after the run was abandoned, and nodes that can't say. */
+  /** Steps that are still running after the run was abandoned, and nodes that could not be asked. */
   readonly running?: RunningSteps
   /** The backup that an upgrade took once all masters ran the new version. */
   readonly secondBackup?: string
@@ -88,7 +94,7 @@ export interface RunEnding {
   readonly warnings?: readonly RunWarning[]
 }
 
-/** The answer for a run that has ended, and an error if it has not finished. */
+/** Returns the output for a run that has ended or paused, with an error if it did not succeed. */
 export function reportRun(result: ExplainedRun): Report<RunEnding> {
   const { run, outcome, state, running } = result
   const behind = state.status.is === 'finished' && state.status.behind && { behind: state.status.behind }
@@ -141,7 +147,7 @@ export function reportRun(result: ExplainedRun): Report<RunEnding> {
   }
 }
 
-/** For a run whose lock was released without its journal. */
+/** Formats the result of releasing the lock of a run whose journal is lost. */
 export function formatLostRun(run: string, running: RunningSteps): string {
   const { state, next } = explainRunningSteps(running)
   return [
@@ -176,7 +182,7 @@ export function runJson({ run, state, startedAt, lastAt }: KnownRun) {
   }
 }
 
-/** `progress`: how far it is, if known. */
+/** `progress` is a line that says how far the run is, if that is known. */
 export function runText({ run, state, startedAt, lastAt }: KnownRun, progress?: string): string {
   const took = (Date.parse(lastAt) - Date.parse(startedAt)) / 1000
   const last = state.drivers.at(-1)
@@ -199,7 +205,7 @@ export function runText({ run, state, startedAt, lastAt }: KnownRun, progress?: 
   return lines.join('\n')
 }
 
-/** Backups are never continued: the next one cleans up. */
+/** Suggests no resume for a backup: backups are never continued, and the next one cleans up. */
 function nextFor(state: RunState): readonly string[] {
   if (state.status.is === 'paused') return nextWhenPaused(state.status.stop, state)
   return sayStatus(state) === 'interrupted' && state.plan.onFailure === 'pause'

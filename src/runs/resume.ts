@@ -29,7 +29,7 @@ import { agentsKnownTo } from './membership.ts'
 
 interface Way {
   readonly how: Again
-  /** The operator's decisions. */
+  /** The operator's decisions, to journal before the run continues. */
   readonly said: readonly RunEvent[]
   journal(folder: string): Promise<JournalFile>
   goOn(state: RunState, ports: Ports): Promise<RunOutcome>
@@ -42,7 +42,10 @@ const resuming: Way = {
   goOn: resume,
 }
 
-/** `said`: the operator's decision. @throws NoClaim, Claimed, DamagedJournal, DcosctlError */
+/**
+ * Journals the operator's decisions, then resumes the run.
+ * @throws LockNotHeldError, ClusterLockedError, DamagedJournalError, DcosctlError
+ */
 export async function resumeRun(
   world: World,
   known: KnownRun,
@@ -52,7 +55,10 @@ export async function resumeRun(
   return continueRun(world, known, flags, { ...resuming, said })
 }
 
-/** For a run whose folder was copied from another workstation. @throws as `resumeRun` */
+/**
+ * Takes over a run whose folder was copied from another workstation.
+ * @throws the same errors as `resumeRun`
+ */
 export async function adoptRun(world: World, known: KnownRun, flags: RunFlags): Promise<ExplainedRun> {
   return continueRun(world, known, flags, { ...resuming, how: 'adopt' })
 }
@@ -76,7 +82,7 @@ export async function abandonRun(
     goOn: (state, ports) => abandon(state, ports, whoDecides(), why),
   }).catch(async (error: unknown) => {
     const { run, folder, state } = known
-    // Without the lock it could not start what it has stopped.
+    // Give up if a `during` is open: without the lock, the run can't restart what it has stopped.
     if (!(error instanceof NoClaim) || [...state.durings.values()].includes('open')) throw error
     if (!(await closeJournal(folder, state, reason))) throw error
     return withAftermath(world, { run, outcome: { run: 'abandoned' }, state })
@@ -109,7 +115,8 @@ async function continueRun(
   let journal: JournalFile | undefined
   let now: CheckedState
   try {
-    // Only now: opening cuts off a torn last line, which a living driver may still be writing.
+    // Open the journal only once we hold the lock: opening cuts off an incomplete last line, which a live process may
+    // still be writing.
     journal = await open(folder)
     await journal.append(said)
     const read = fold((await readJournal(folder)).map(({ event }) => event))
@@ -141,7 +148,7 @@ async function continueRun(
   )
 }
 
-/** For a run that has ended. */
+/** Returns the outcome of a run that has ended, or undefined if it has not. */
 function outcomeOf({ status }: RunState): RunOutcome | undefined {
   switch (status.is) {
     case 'finished':
@@ -154,9 +161,12 @@ function outcomeOf({ status }: RunState): RunOutcome | undefined {
   }
 }
 
-/** Releases the lock of a run that was killed before it changed anything. @throws as `resumeRun` */
+/**
+ * Releases the lock of a run that was killed before it changed anything.
+ * @throws the same errors as `resumeRun`
+ */
 export async function releaseUnbegun(world: World, folder: string, run: string): Promise<void> {
-  // Its journal has no plan yet that could say which locks it needed.
+  // Look at the disks, because the journal has no plan yet that says which locks the run took.
   const isOnDisks = heldOn(await lookAtDisks(world)).some(({ node }) => node.run === run)
   const lock = isOnDisks ? 'changing-without-zookeeper' : 'changing'
   const { session, lock: taken } = await lockAgain(world, lock, folder, run, 'resume', true)
@@ -181,12 +191,12 @@ async function lockAgain(
   try {
     return { session, lock: await take(world, session, run) }
   } catch (error) {
-    session.detach() // It may be the session of a process that is still running.
+    session.detach() // Don't close the session: it may belong to a process that is still running.
     throw error
   }
 }
 
-/** Checks every value that nodes will execute: a half-done run can't be planned again. */
+/** Validates every value that nodes will execute, because a half-done run can't be planned again. */
 function checked(state: RunState): CheckedState {
   try {
     return { ...state, run: runName.parse(state.run), plan: parsePlan(state.plan) }
@@ -201,7 +211,10 @@ function checked(state: RunState): CheckedState {
 
 type CheckedState = RunState & { readonly plan: DcosPlan }
 
-/** The plan knows agents that Mesos no longer lists, and machines that were accepted as empty. */
+/**
+ * Adds the plan's nodes to the context, including agents that Mesos no longer lists and machines that were accepted as
+ * empty.
+ */
 function learnNodes(world: World, plan: DcosPlan): void {
   for (const part of plan.stages.flatMap(({ parts }) => parts)) {
     if (part.kind === 'step' && part.action.do === 'free-disk')

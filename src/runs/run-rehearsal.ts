@@ -8,7 +8,7 @@ import type { RunFlags } from './drive.ts'
 import { type RunEnding, reportRun } from './report.ts'
 import { startRun } from './start.ts'
 
-/** It asks for no confirmation: like a backup, it stops nothing. */
+/** Asks for no confirmation because, like a backup, a rehearsal stops nothing. */
 export async function runRehearsal(
   world: World,
   plan: DcosPlan,

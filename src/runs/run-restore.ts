@@ -18,7 +18,7 @@ import { releasingLeftovers } from './own-leftovers.ts'
 import { type PlanRunFlags, showOrRun } from './plan-and-run.ts'
 import { planAgain, readSavedPlan } from './saved-plan.ts'
 
-/** `given`: the names of the flags that were typed. */
+/** `given` holds the names of the flags that the user typed. */
 export async function runRestore(
   command: BaseCommand,
   source: string | undefined,
@@ -43,14 +43,15 @@ export async function runRestore(
 
     const { backup, only, store } = from
     const note = `The store gets a record of this restore, so that prune keeps the backup for ${daysKeptAfterRestore} days.`
-    // A key that may only read must still restore.
+    // Failing to write the record is only a warning, because a restore must work with read-only credentials.
     const recordIn = async (name: string) =>
       recordRestore(await inStore(world, name).store(), plan.cluster.name, backup, only)
     const record = async () => {
       await recordIn(store ?? mainStore).catch(error =>
         command.tell(`Warning: prune may delete ${backup}, since its record can't be written: ${because(error)}`),
       )
-      // The other stores are often why this one is used. `backup copy` brings the record to those that miss it.
+      // Ignore failures in the other stores, which are often the reason for using this one. `backup copy` adds the
+      // record to them later.
       const others = storeNames(world).filter(name => name !== (store ?? mainStore))
       await Promise.allSettled(others.map(name => withStoreTimeLimit(recordIn(name), otherStoresTimeoutMs)))
     }
@@ -60,7 +61,7 @@ export async function runRestore(
 
 const otherStoresTimeoutMs = 5000
 
-/** For a backup that has nothing to bring back. */
+/** Prints a hint about earlier states when the chosen backup has nothing to restore. */
 async function tellEarlierStates(
   world: World,
   backup: string | undefined,

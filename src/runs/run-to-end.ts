@@ -5,8 +5,8 @@ import { lockHeld } from '../cluster/lock/held.ts'
 import { latestUnfinished, readRun, runsFolder } from '../engine/runs.ts'
 
 /**
- * The named run, or one that ended here but still holds the lock because its process died.
- * Undefined: use the latest unfinished run.
+ * Returns the named run, or one that ended here but still holds the lock because its process died. Undefined means the
+ * latest unfinished run.
  */
 export async function runToEnd(world: World, named: string | undefined): Promise<string | undefined> {
   const runs = runsFolder(process.env, world.file.cluster.name)

@@ -1,4 +1,4 @@
-// Saves plans, and runs saved ones: makes them again from the same options, and compares.
+// Saves plans, and runs saved ones by making them again from the same options and comparing the result.
 import { writeFile } from 'node:fs/promises'
 import { because, Failed, hasCode, refused, wrongUsage } from '../base/errors.ts'
 import { readSmallFile } from '../base/files/small-file.ts'
@@ -12,7 +12,10 @@ import { optionsOf } from '../plan/made-from.ts'
 import { listPartNames, omitAddedSteps } from '../plan/older-plans.ts'
 import type { MadeFrom } from '../plan/types.ts'
 
-/** Never replaces a file, which may belong to a change ticket. @throws DcosctlError USAGE */
+/**
+ * Never overwrites a file, since it may belong to a change ticket.
+ * @throws DcosctlError USAGE
+ */
 export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
   try {
     await writeFile(path, `${JSON.stringify(plan, null, 2)}\n`, { flag: 'wx', mode: 0o600 })
@@ -26,7 +29,10 @@ export async function savePlan(path: string, plan: DcosPlan): Promise<void> {
 export interface SavedPlan {
   readonly path: string
   readonly plan: DcosPlan
-  /** Several if the plan does not say which: the one that still does the same counts. None if it does nothing. */
+  /**
+   * The options that may have produced the plan: several if it doesn't record them, and none if it does nothing. The
+   * first that gives the same plan is used.
+   */
   readonly madeFrom: readonly MadeFrom[]
 }
 
@@ -34,7 +40,10 @@ export interface SavedPlan {
 const maxPlanBytes = 128 * 1024 * 1024
 const maxPlanValues = 2_500_000
 
-/** Values cost the time and the memory, so they are counted first. @throws Failed */
+/**
+ * Counts the JSON values before parsing, because their number decides the time and memory needed.
+ * @throws OperationError
+ */
 function withinLimit(text: string): string {
   const begins = /[,[{]/g
   for (let values = 0; begins.test(text); values++)
@@ -64,7 +73,7 @@ export async function readPlanFile(path: string, command = 'upgrade'): Promise<D
 const besidePlanFile: ReadonlySet<string> = new Set(['config', 'json', 'verbose', 'plan', 'out', 'confirm', 'progress'])
 
 /**
- * Needs no cluster. `given`: the names of the flags that were typed.
+ * Reads a saved plan without contacting the cluster. `given` holds the names of the flags that the user typed.
  * @throws DcosctlError USAGE for the plan of another command, and for flags that would change it
  */
 export async function readSavedPlan(

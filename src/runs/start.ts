@@ -48,7 +48,7 @@ function refuseUnreadable(plan: DcosPlan): void {
   }
 }
 
-/** The backup of a run gets the run's name. */
+/** Uses the corrected backup time if the run takes a backup, because the backup gets the run's name. */
 async function startTimeOf(world: World, { stages }: DcosPlan): Promise<Date> {
   if (!stages.some(({ id }) => id === 'backup')) return new Date()
   const wrongClock = await sayWrongClock(world)
@@ -56,7 +56,7 @@ async function startTimeOf(world: World, { stages }: DcosPlan): Promise<Date> {
   return backupTime(world)
 }
 
-/** @throws Claimed, Busy, DcosctlError; then nothing has changed */
+/** @throws ClusterLockedError, ClusterBusyError or DcosctlError, in which case nothing has changed */
 export async function startRun(world: World, plan: DcosPlan, flags: RunFlags): Promise<ExplainedRun> {
   refuseUnreadable(plan)
   const run = newRunName(await startTimeOf(world, plan), randomBytes(2).toString('hex'))
@@ -99,7 +99,7 @@ async function lockInZookeeper(
   }
 }
 
-/** Explains that the journal can't be written. Only runs that can wait for you are paused. */
+/** Explains that the journal can't be written. Only runs that can wait for the operator are reported as paused. */
 function withoutJournal(error: JournalUnwritable, { onFailure }: DcosPlan, begun: boolean): DcosctlError {
   const next = ['free disk space for the journal, or fix its disk, then try again']
   if (!begun)

@@ -7,7 +7,7 @@ import { notes } from '../plan/words.ts'
 
 export interface Unfinished {
   readonly state: string
-  /** In place of a resume. */
+  /** A command that finishes the work without resuming the run. */
   readonly next: string
 }
 
@@ -24,7 +24,7 @@ function stepDoing({ plan, steps }: RunState, what: Action['do']) {
   }
 }
 
-/** The old programs are never put back: they are why the node is reinstalled. */
+/** The old installation is never put back, since it is the reason for the reinstall. */
 function ofReinstall(state: RunState): readonly Unfinished[] {
   const install = stepDoing(state, 'install-node')
   if (install.action?.do !== 'install-node') return []

@@ -1,4 +1,4 @@
-// Names the run that holds the lock if a list of runs lacks it.
+// Reports the run that holds the lock, if the local list of runs does not include it.
 
 import { because } from '../base/errors.ts'
 import { points, textColumns, wrap } from '../base/text/wrap.ts'
@@ -13,7 +13,7 @@ export interface UnlistedLock {
   readonly json: { readonly value: LockHeld | null } | { readonly trouble: string }
 }
 
-/** If the cluster does not answer, the list appears without it. */
+/** Never throws: if the cluster does not answer, the list is shown without the lock. */
 export async function lockNotListed(world: World, listed: readonly ListedRun[]): Promise<UnlistedLock> {
   try {
     const lock = await lockHeld(world)

@@ -1,4 +1,4 @@
-// Says what became of the second backup of an upgrade, and of the copies of both.
+// Reports the results of an upgrade's second backup, and of copying both backups.
 import type { RunState } from '../engine/state.ts'
 import type { PartId } from '../plan/types.ts'
 
@@ -9,7 +9,7 @@ export interface RunWarning {
 
 const stepsOf = ({ plan }: RunState) => plan.stages.flatMap(({ parts }) => parts).filter(part => part.kind === 'step')
 
-/** Its name, if it was taken and has passed its check. */
+/** Returns the name of the second backup, if it was taken and passed its check. */
 export function findSecondBackup(state: RunState): string | undefined {
   const step = stepsOf(state).find(({ action }) => action.do === 'take-second-backup')
   return step && state.steps.get(step.id)?.is === 'finished' ? state.names.get(step.id) : undefined
@@ -17,7 +17,7 @@ export function findSecondBackup(state: RunState): string | undefined {
 
 export const takeNewBackup = "take a new backup; older ones can't restore everything:  dcosctl backup"
 
-/** One for each optional step that has failed. `text` and `next` are for people. */
+/** Returns a warning for each optional step that failed. `text` and `next` are the messages and hints to print. */
 export function explainWarnings(state: RunState): {
   readonly warnings: readonly RunWarning[]
   readonly text: readonly string[]

@@ -9,25 +9,26 @@ import { refuseWhileBusy } from '../cluster/lock/session.ts'
 import { Busy, Claimed } from '../cluster/lock/zookeeper/errors.ts'
 import { releasingLeftovers } from './own-leftovers.ts'
 
-/** What to do while another run is changing the cluster. */
+/** The behaviour while another run is changing the cluster. */
 export type WhenBusy =
   | { readonly is: 'refuse' }
-  /** Waits for it to pause or end; a timeout of 0 skips at once. */
+  /** Waits for the other run to pause or end, and skips the backup on timeout. A timeout of 0 skips at once. */
   | { readonly is: 'skip'; readonly timeoutSeconds: number }
 
 export interface WaitClock {
-  /** Milliseconds, monotonic. */
+  /** Returns monotonic time in milliseconds. */
   now(): number
   pause(milliseconds: number): Promise<unknown>
 }
 
 const realTime: WaitClock = { now: () => performance.now(), pause }
-/** Milliseconds between questions, each of which opens a ZooKeeper session. */
+/** The interval is long because each poll opens a ZooKeeper session. */
 const pollIntervalMs = 30_000
 
 /**
- * Asks before the work, and again if it fails because a node is down: a run may have just begun.
- * @throws DcosctlError SKIPPED if the run is still active at the deadline; Claimed if it has died
+ * Checks for an active run before the work, and again if the work fails because a node is down, since a run may have
+ * just begun.
+ * @throws DcosctlError SKIPPED if the run is still active at the deadline; ClusterLockedError if it has died
  */
 export async function whenNotBusy<T>(
   when: WhenBusy,

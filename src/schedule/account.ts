@@ -11,7 +11,10 @@ export interface Account {
   readonly home: string
 }
 
-/** By default the user who typed the command, through sudo too. @throws DcosctlError USAGE */
+/**
+ * Returns the named account, or by default the user who typed the command, even under sudo.
+ * @throws DcosctlError USAGE
+ */
 export async function accountOf(named: string | undefined, environment: NodeJS.ProcessEnv): Promise<Account> {
   const name = named ?? environment.SUDO_USER ?? userInfo().username
   const [, , uid, gid, , home] = (await passwd(name)).trim().split(':')
@@ -19,7 +22,7 @@ export async function accountOf(named: string | undefined, environment: NodeJS.P
   throw wrongUsage(`There is no user ${name} on this host.`)
 }
 
-/** The user's line of passwd(5); '' if there is no such user. */
+/** Returns the user's passwd(5) line, or '' if there is no such user. */
 async function passwd(name: string): Promise<string> {
   if (!/^[a-z_][\w.-]*\$?$/i.test(name)) return ''
   try {

@@ -52,11 +52,11 @@ function crontab({ facts, expression, line, environment, mail }: Schedule): stri
     `# Backup of the cluster ${facts.cluster}. To change it:  dcosctl backup schedule`,
     ...Object.entries(settings).map(([name, value]) => `${name}=${crontabValue(value)}`),
     `${expression.text} ${facts.user} ${cronCommand(shellLine(wordsOf(line)))}`,
-    '', // without a line end cron takes the last line for none
+    '', // cron ignores a last line that has no line end
   ].join('\n')
 }
 
-/** crontab(5): quotes keep blanks; nothing is expanded. */
+/** In a crontab, quotes preserve spaces and nothing is expanded (crontab(5)). */
 function crontabValue(value: string): string {
   if (/["'\\\p{Cc}]/u.test(value)) throw new NotForSchedule(`'${value}' can't be written in a crontab`)
   return /^[\w@+=:,./%-]*$/.test(value) ? value : `"${value}"`
@@ -97,7 +97,7 @@ Persistent=true
 WantedBy=timers.target
 `
 
-/** The variables in a crontab or service that `scheduleFiles` wrote. */
+/** Returns the environment variables from a crontab or service that `renderScheduleFiles` wrote. */
 export function environmentIn(text: string): Readonly<Record<string, string>> {
   const unquoted = (value: string) => value.replace(/^"(.*)"$/, '$1')
   const settings = text.includes('\n[Service]\n')

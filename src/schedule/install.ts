@@ -18,7 +18,7 @@ export interface Asking {
   readonly show: (text: string) => void
 }
 
-/** @throws DcosctlError REFUSED; the previous schedule is then still or again in place */
+/** @throws DcosctlError REFUSED, in which case the previous schedule is untouched or has been restored */
 export async function installSchedule(
   made: MadeSchedule,
   account: Account,
@@ -60,7 +60,10 @@ async function refuseIfImpossible({ schedule: { facts } }: MadeSchedule): Promis
     )
 }
 
-/** Undefined if the file is up to date. @throws DcosctlError REFUSED if dcosctl did not write it */
+/**
+ * Describes the change to the file, or returns undefined if it is up to date.
+ * @throws DcosctlError REFUSED if dcosctl did not write the file
+ */
 async function changeOf({ path, text }: ScheduleFile): Promise<string | undefined> {
   const seen = await seeFile(path)
   switch (seen.is) {
@@ -75,7 +78,7 @@ async function changeOf({ path, text }: ScheduleFile): Promise<string | undefine
   }
 }
 
-/** Each line begins with ` `, `-` (only before) or `+` (only after). */
+/** Returns a diff whose lines begin with a space, `-` (removed) or `+` (added). */
 const difference = (before: string, after: string): string =>
   diff(before.split('\n'), after.split('\n'))
     .map(([is, line]) => `${is === 0 ? ' ' : is > 0 ? '-' : '+'} ${line}`.trimEnd())

@@ -7,11 +7,11 @@ type System = ScheduleFacts['system']
 
 export interface Installed {
   readonly system: System
-  /** All files of cron or systemd, including missing ones. */
+  /** All the files that this cron or systemd schedule should have, including missing ones. */
   readonly files: readonly { readonly path: string; readonly seen: SeenFile }[]
 }
 
-/** For cron and systemd, if at least one file exists. */
+/** Returns an entry for cron and one for systemd, each only if at least one of its files exists. */
 export async function installedFor(cluster: string): Promise<readonly Installed[]> {
   const places = [
     ['cron', [cronPath(cluster)]],

@@ -4,12 +4,15 @@ import { Failed } from '../base/errors.ts'
 export interface ScheduledLine {
   readonly launcher: string
   readonly config: string
-  /** Like `10m`; undefined if systemd delays the start. */
+  /** The maximum start delay, such as `10m`. Undefined if systemd delays the start. */
   readonly startWithin: string | undefined
   readonly waitIfBusy: string | undefined
 }
 
-/** Every flag of `dcosctl backup`, so that a test asks about a new one. False: not at night. */
+/**
+ * Lists every flag of `dcosctl backup`, so that a test fails if a new one is not considered here. False means that the
+ * flag is not passed.
+ */
 export const nightlyFlags = ({
   config,
   startWithin,
@@ -21,12 +24,12 @@ export const nightlyFlags = ({
   'skip-if-busy': waitIfBusy === undefined,
   'wait-if-busy': waitIfBusy ?? false,
   'start-within': startWithin ?? false,
-  // Nobody watches.
+  // Nobody watches the output of a scheduled backup.
   json: false,
   plan: false,
   progress: false,
   verbose: false,
-  // A person decides these for one backup.
+  // An operator chooses these flags for a single backup.
   way: false,
   store: false,
   accept: false,
@@ -46,7 +49,10 @@ export class NotForSchedule extends Failed {
   override readonly name = 'NotForSchedule'
 }
 
-/** For a POSIX shell. @throws NotForSchedule for characters that a crontab can't contain */
+/**
+ * Quotes the words for a POSIX shell.
+ * @throws ScheduleValueError for characters that a crontab can't contain
+ */
 export function shellLine(words: readonly string[]): string {
   for (const word of words) {
     // Cron daemons treat backslashes differently (do_command.c of vixie-cron and of cronie).
@@ -66,11 +72,14 @@ export function cronCommand(shell: string): string {
   throw new NotForSchedule(`the line has ${escaped.length} characters; cron takes ${longest}: use shorter paths`)
 }
 
-/** systemd.service(5), "Command lines": specifiers, variables, quotes. */
+/** Escapes specifiers, variables and quotes as described in systemd.service(5), "Command lines". */
 export const unitCommand = (words: readonly string[]): string =>
   words.map(word => unitSetting(word.replaceAll('$', '$$$$'))).join(' ')
 
-/** systemd.exec(5), Environment=: quoted like commands, but $ is literal. @throws NotForSchedule */
+/**
+ * Quotes a value for `Environment=` like a command word, except that $ is literal (systemd.exec(5)).
+ * @throws ScheduleValueError
+ */
 export function unitSetting(word: string): string {
   if (/\p{Cc}/u.test(word))
     throw new NotForSchedule(`'${word}' has a control character, which a systemd unit can't contain`)

@@ -92,7 +92,7 @@ function mailOf(address: string | undefined): string | undefined {
   throw new NotForSchedule(`'${address}' is not an address or a list of them`)
 }
 
-/** The PATH of cron, with the folder of Node in front if the launcher has no Node of its own. */
+/** Returns cron's default PATH, with Node's folder in front if dcosctl does not bundle its own Node. */
 function pathFor(root: string): string {
   const usual = ['/usr/bin', '/bin']
   const node = dirname(process.execPath)

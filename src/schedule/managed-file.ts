@@ -4,13 +4,13 @@ import { readFile } from 'node:fs/promises'
 import { z } from 'zod'
 import { ifThere } from '../base/errors.ts'
 
-/** For `show` and `remove`; stored in the file's second line. */
+/** The schedule's settings, stored in the file's second line for `show` and `remove`. */
 const facts = z.strictObject({
   cluster: z.string(),
   id: z.string(),
   system: z.enum(['cron', 'systemd']),
   cron: z.string(),
-  /** Seconds. */
+  /** The maximum start delay in seconds. */
   jitter: z.number(),
   user: z.string(),
   home: z.string(),
@@ -27,13 +27,13 @@ export type SeenFile =
   | { readonly is: 'foreign'; readonly text: string }
   | { readonly is: 'as-written' | 'edited'; readonly text: string; readonly facts: ScheduleFacts | undefined }
 
-/** `body`: lines of a format in which # begins a comment. */
+/** Prepends a checksum and the metadata. `body` must be in a format in which # begins a comment. */
 export function marked(about: ScheduleFacts, body: string): string {
   const rest = `# ${JSON.stringify(about)}\n${body}`
   return `${marker}${digest(rest)}\n${rest}`
 }
 
-/** Pure. */
+/** Determines from the header whether dcosctl wrote this text, and whether it has been edited. Pure. */
 export function classify(text: string): SeenFile {
   const end = text.indexOf('\n')
   const rest = text.slice(end + 1)

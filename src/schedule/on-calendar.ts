@@ -4,8 +4,8 @@ import type { CronExpression, Field } from '../formats/cron-expression.ts'
 const names = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
 
 /**
- * Several lines mean "or", and a minute in two of them counts once. So cron's rule that the day of
- * the month *or* the day of the week is enough translates exactly.
+ * systemd fires when any line matches, and only once if several do. So cron's rule that either the day of the month or
+ * the day of the week may match translates exactly.
  */
 export function onCalendar({ minutes, hours, days, months, weekdays }: CronExpression): readonly string[] {
   const time = `${list(hours)}:${list(minutes)}:00`

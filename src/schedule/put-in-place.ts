@@ -6,7 +6,7 @@ import { toOperatorError } from '../cli/operator-error.ts'
 import type { ScheduleFile } from './files.ts'
 import { seeFile } from './managed-file.ts'
 
-/** Only for systemd; cron notices changed files by itself. */
+/** The timer to activate. cron needs no equivalent, since it notices changed files by itself. */
 export interface Timer {
   readonly unit: string
   systemctl(...args: readonly string[]): Promise<void>
@@ -56,7 +56,7 @@ async function restorePrevious(before: readonly Before[], timer: Timer | undefin
       next: ['fix that, then:  dcosctl backup schedule'],
     }
   if (isNew) {
-    // The first error says what is wrong.
+    // Ignore a failure here, since the first error already says what is wrong.
     await timer?.systemctl('daemon-reload').catch(() => undefined)
     return { state: 'Nothing is scheduled: what was written was removed again.', next: [] }
   }
@@ -72,7 +72,7 @@ async function restorePrevious(before: readonly Before[], timer: Timer | undefin
   }
 }
 
-/** Why it could not be restored. */
+/** Restores the file, and returns an error message if that fails. */
 async function restoreFile({ path, text }: Before): Promise<string | undefined> {
   try {
     await (text === undefined ? rm(path, { force: true }) : writeWhole(path, text, 0o644))

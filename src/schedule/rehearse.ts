@@ -23,12 +23,12 @@ export async function rehearse({ line, environment }: Schedule, account: Account
 
 interface Tried {
   readonly exit: number
-  /** Its stderr. */
+  /** The command's stderr. */
   readonly said: string
   readonly hasTimedOut: boolean
 }
 
-/** As cron does. Only root can run it as somebody else. */
+/** Runs a shell command the way cron does. Only root can run it as another user. */
 export function runAs(
   account: Account,
   shell: string,
@@ -60,7 +60,7 @@ export function runAs(
   return promise.finally(() => clearTimeout(timer))
 }
 
-/** setpriv(1): the groups that cron would set, without a PAM session. */
+/** Uses setpriv(1) to switch to the user and the groups that cron would set, without a PAM session. */
 const changeTo = ({ uid, gid }: Account): readonly string[] => [
   ...['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups', '--'],
 ]

@@ -35,7 +35,7 @@ async function removeOne(cluster: string, { system, files }: Installed): Promise
   const paths = files.filter(({ seen }) => seen.is !== 'absent').map(({ path }) => path)
   const timer = paths.find(path => path.endsWith('.timer'))
   if (timer && runsSystemd()) await systemctl('disable', '--now', `${unitName(cluster)}.timer`)
-  // The timer before its service, so that no timer is left without one.
+  // Remove the timer before its service, so that no timer is left without a service.
   for (const path of paths.toReversed()) {
     await rm(path, { force: true })
     await syncFolder(dirname(path))

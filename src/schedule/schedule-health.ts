@@ -1,4 +1,4 @@
-// Checks whether scheduled backups succeed, by the latest one and by their age. Pure.
+// Checks that scheduled backups succeed, from the last result and the age of the newest good backup. Pure.
 
 import { ageOf } from '../cluster/config/duration.ts'
 import { previousRuns } from '../formats/cron-expression.ts'
@@ -39,16 +39,17 @@ export function lastProblem({ started, ended }: LastBackup, stands: PreviousStat
 
 export interface Scheduled {
   readonly facts: Pick<ScheduleFacts, 'cron' | 'jitter' | 'system'>
-  /** When its file was last written. Earlier nights are ignored. */
+  /** The time when the schedule's file was last written. Backups that were due earlier are ignored. */
   readonly since: Date
 }
 
-/** Milliseconds beside the jitter: cron looks once a minute, and the host may be busy. */
+/** A grace period on top of the jitter, because cron checks once a minute and the host may be busy. */
 const graceMs = 5 * 60_000
 
 /**
- * An upgrade may cause one night to be skipped, so the newest backup may be two nights old.
- * Nights, not hours: `30 1 * * 1-5` has weekends. @param until now, or when a running backup began
+ * Reports a problem only after two missed backups, since an upgrade may cause one to be skipped. Counts scheduled times
+ * rather than hours, because `30 1 * * 1-5` skips weekends.
+ * @param until now, or the start of a backup that is running
  */
 export function newestProblem(
   newest: Newest,
@@ -69,7 +70,9 @@ export function newestProblem(
   return { what: `the newest good backup, ${good.backup}, is ${age} old, and two were due since`, next: seeWhy }
 }
 
-/** Every backup leaves a record as it starts, also one that fails or is skipped. */
+/**
+ * Detects a backup that never started. Every backup writes a record when it starts, even one that fails or is skipped.
+ */
 export function missedStart({ ended }: LastBackup, scheduled: Scheduled, now: Date): ScheduleProblem | undefined {
   const [due] = nightsDue(scheduled, now)
   if (!due || !ended || Date.parse(ended.at) >= due.getTime()) return undefined
@@ -80,7 +83,7 @@ export function missedStart({ ended }: LastBackup, scheduled: Scheduled, now: Da
   }
 }
 
-/** The latest two, newest first. */
+/** Returns the last two times at which a backup was due, newest first. */
 function nightsDue({ facts: { cron, jitter }, since }: Scheduled, until: Date): readonly Date[] {
   const over = new Date(until.getTime() - jitter * 1000 - graceMs)
   return previousRuns({ text: cron }, 2, over).filter(night => night > since)

@@ -1,4 +1,4 @@
-// Answers `backup schedule`: shows a schedule, or installs it.
+// Implements `backup schedule`: shows a schedule, or installs it.
 
 import type { Report } from '../cli/base-command.ts'
 import { requireRecipients } from '../cluster/config/age-recipient.ts'

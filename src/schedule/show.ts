@@ -30,14 +30,14 @@ export interface ScheduleReport {
     readonly facts: ScheduleFacts | undefined
     readonly next: readonly string[]
   }[]
-  /** Null if there was none; `trouble` if the record can't be read. */
+  /** The record of the last backup: null if there was none, or `trouble` if the record can't be read. */
   readonly last: LastBackup | null | { readonly trouble: string }
-  /** The state of that backup; null if unknown. */
+  /** The state of the last backup, or null if it is unknown. */
   readonly lastIs: PreviousState['is'] | null
   readonly newest: Newest
-  /** Why you can't rely on the next backup; empty if you can. */
+  /** The reasons why the next backup can't be relied on. Empty if all is well. */
   readonly problems: readonly string[]
-  /** What to type about the problems. */
+  /** Suggested commands to fix the problems. */
   readonly next: readonly string[]
 }
 
@@ -61,7 +61,7 @@ export async function reportOf(file: ClusterFile, installed: readonly Installed[
     ...(installed.length === 0 ? [nothingScheduled(name)] : ofFiles.flat()),
     begun && lastProblem(begun.record, begun.stands),
     facts && since && newestProblem(newest, { facts, since }, until, now),
-    // If no store answers, that is said above.
+    // Skip the problems of single stores if none answers, since that is reported above.
     ...states.flatMap(({ problem }) =>
       problem && !('unknown' in newest) ? { what: problem.says.replace(/\.$/, ''), next: problem.next[0] ?? '' } : [],
     ),
@@ -96,7 +96,7 @@ async function seeLast(path: string, id: string, now: Date): Promise<SeenLast> {
     if (stands.is !== 'killed') return { record, stands }
     const again = await readLastBackup(path, id)
     if (again?.started === record.started && !again.ended) return { record, stands }
-    return seeLast(path, id, now) // It ended between the two looks.
+    return seeLast(path, id, now) // The backup ended between the two reads, so start over.
   } catch (error) {
     return { trouble: because(error) }
   }
@@ -113,7 +113,7 @@ const nothingScheduled = (cluster: string): ScheduleProblem => ({
   next: "schedule it:  sudo dcosctl backup schedule --cron '0 2 * * *'",
 })
 
-/** Files that are missing or edited, a daemon that is not running, or a backup that does not start. */
+/** Finds files that are missing or edited, a daemon that is not running, or a backup that does not start. */
 async function problemsOf(installed: Installed): Promise<readonly ScheduleProblem[]> {
   const facts = factsOf(installed)
   const again = `install it again:  sudo dcosctl backup schedule --cron ${quoteIfNeeded(facts?.cron ?? '0 2 * * *')}`
@@ -137,10 +137,10 @@ async function problemsOf(installed: Installed): Promise<readonly ScheduleProble
   return notStarted ? [...problems, notStarted] : problems
 }
 
-/** If nothing explains it, a start that is missing is a problem by itself. */
+/** Returns the setup problems. If there are none, a backup that did not start is reported as a problem by itself. */
 export async function scheduleProblems(installed: Installed, now: Date): Promise<readonly ScheduleProblem[]> {
   const [problems, facts] = [await problemsOf(installed), factsOf(installed)]
-  // With TZ, this process does not know the time zone of the host, which the schedule follows.
+  // Skip the check if TZ is set: it hides the host's time zone, which the schedule follows.
   if (problems.length > 0 || !facts || process.env.TZ !== undefined) return problems
   const last = await readLastBackup(lastBackupPath(stateOf(facts), facts.cluster), facts.id).catch(() => undefined)
   const missed = last && missedStart(last, { facts, since: await writtenAt(installed) }, now)
@@ -182,7 +182,7 @@ function sayJitter({ system, jitter, id }: ScheduleFacts): string {
   return `, on this host ${sayDuration(stagger(id, hostname(), jitter))} later`
 }
 
-/** `Sat 2026-11-28 02:00`, in the time zone of this host. */
+/** Formats a time like `Sat 2026-11-28 02:00`, in the time zone of this host. */
 function sayLocal(moment: Date): string {
   const two = (value: number) => String(value).padStart(2, '0')
   const day = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'][moment.getDay()]
@@ -212,7 +212,7 @@ function sayGood(newest: Newest, now: Date): string {
   return newest.good ? `${newest.good.backup}, ${ageOf(newest.good.finished, now)} old` : whyNone(newest)
 }
 
-/** Undefined if there are no problems. */
+/** Returns an error that lists the problems, or undefined if there are none. */
 export function scheduleFailure({ problems, next, cluster }: ScheduleReport): DcosctlError | undefined {
   if (problems.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {

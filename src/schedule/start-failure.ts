@@ -23,7 +23,10 @@ export async function findStartFailure(
 
 const trialTimeoutMs = 20_000
 
-/** Starts the installed dcosctl as the schedule does. It reads its cluster file, and asks neither cluster nor store. */
+/**
+ * Test-starts the installed dcosctl the way the schedule does. It reads its cluster file, but contacts neither the
+ * cluster nor the store.
+ */
 async function tryStart({ files }: Installed, facts: ScheduleFacts): Promise<ScheduleProblem | undefined> {
   const [{ seen } = { seen: undefined }] = files
   const environment = seen?.is === 'as-written' ? environmentIn(seen.text) : {}
@@ -43,7 +46,7 @@ async function tryStart({ files }: Installed, facts: ScheduleFacts): Promise<Sch
   }
 }
 
-/** dcosctl has recorded these endings itself. */
+/** dcosctl records backups that end with these exit codes itself. */
 const recordedExits: readonly number[] = Object.values(exitCodes).flatMap(({ exit }) => (exit > 2 ? exit : []))
 
 async function findUnitFailure({ cluster }: ScheduleFacts): Promise<ScheduleProblem | undefined> {
@@ -59,7 +62,7 @@ async function findUnitFailure({ cluster }: ScheduleFacts): Promise<ScheduleProb
   }
 }
 
-/** Without dcosctl's warnings before it, and its advice after it. */
+/** Returns the first error message, without the warnings before it and the hints after it. */
 function firstError(output: string): string | undefined {
   const error = output.slice(Math.max(0, output.search(/^Error: /m))).replace(/^Error: /, '')
   const [text = ''] = error.split(/^(?:Nothing was changed\.|Code: |Try this:)/m)

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { DcosctlError } from '../base/errors.ts'
 
-/** sd_booted(3). */
+/** Uses the same test as sd_booted(3). */
 export const runsSystemd = (): boolean => existsSync('/run/systemd/system')
 
 /** @throws DcosctlError REFUSED with the output of systemctl */
@@ -24,20 +24,20 @@ export const isActive = (unit: string): Promise<boolean> =>
   )
 
 interface LastRun {
-  /** `success`, `exit-code`, `signal`, `timeout`, `resources`, … */
+  /** systemd's `Result`: `success`, `exit-code`, `signal`, `timeout`, `resources` and so on. */
   readonly result: string
   readonly status: number
-  /** Its last lines; empty if this user may not read the journal. */
+  /** Returns the last lines of output, or nothing if this user may not read the journal. */
   output(): Promise<string>
 }
 
-/** Undefined if systemd does not tell. */
+/** Returns the result of the unit's last run, or undefined if systemd does not report one. */
 export async function readLastRun(unit: string): Promise<LastRun | undefined> {
   const shown = await outputOf('systemctl show -p Result,ExecMainStatus,ExecMainPID', unit)
   const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(shown)?.[1]
   const result = value('Result')
   if (result === undefined) return undefined
-  // Not by unit: the journal does not know the unit of a process that ends at once (systemd/systemd#2913).
+  // Filter by pid, because the journal does not know the unit of a process that exits at once (systemd/systemd#2913).
   const output = () => outputOf('journalctl --quiet --boot --output=cat --lines=20', `_PID=${value('ExecMainPID')}`)
   return { result, status: Number(value('ExecMainStatus')), output }
 }

@@ -14,7 +14,7 @@ export function ageFor(recipients: readonly string[]): Encryption {
   }
 }
 
-/** age's own error would contain the key. */
+/** True if the identity is valid. age's own error is swallowed, because it would contain the key. */
 export function isIdentity(identity: Secret): boolean {
   try {
     new Decrypter().addIdentity(identity.reveal())

@@ -1,4 +1,4 @@
-// The one place that says whether a backup is good, what it can restore, and why not. Pure.
+// Decides whether a backup is good, what it can restore, and why not. All commands use this. Pure.
 
 import { listSome } from '../base/text/list-some.ts'
 import type { Absent } from '../plan/facts/facts.ts'
@@ -11,13 +11,13 @@ import type { Verified } from './verified.ts'
 import { failedObjects } from './verified-after.ts'
 import type { DamagedObject } from './verify-backup.ts'
 
-/** A backup with a readable manifest, and all that speaks for and against it. */
+/** A backup with a readable manifest, and everything known about its integrity. */
 export interface Evidence {
   readonly manifest: Manifest
   readonly signed: Signed
-  /** What verifications found, if a trusted key says so. */
+  /** The results of verifications, if a trusted key signed them. */
   readonly verification?: Verified | undefined
-  /** Bytes by name, as the store lists them. Missing if every byte has just been read. */
+  /** Each object's size as the store lists it, by name. Undefined if every byte has just been read. */
   readonly sizes?: ReadonlyMap<string, number>
   /** When the store received its manifest, by the store's own clock. */
   readonly written?: Date
@@ -25,13 +25,13 @@ export interface Evidence {
 }
 
 export interface KnownVersions {
-  /** Of DC/OS on the masters; empty if none answers, or none was asked. */
+  /** The DC/OS versions on the masters. Empty if no master answered, or none was asked. */
   readonly running?: readonly string[]
-  /** Those that the backup was taken from, if more is known than its manifest says. */
+  /** The versions that the backup was taken from, if more is known than its manifest says. */
   readonly taken?: readonly string[] | undefined
 }
 
-/** Why a backup does not count. Only a person may remove it. */
+/** The reason why a backup does not count as good. Only the operator may remove such a backup. */
 export interface Problem {
   readonly kind: 'damaged' | 'untrusted' | 'dated-in-future' | 'never-verified' | 'archived'
   /** A few words, the same for all backups with the same problem. */
@@ -42,19 +42,19 @@ export interface Problem {
 export type Restores = readonly (Restorable & { readonly what: What })[]
 
 export interface Assessment extends Dating {
-  /** Undefined if it is good. */
+  /** The backup's problem, or undefined if the backup is good. */
   readonly problem: Problem | undefined
   /** Objects that the listing shows to be missing, or of another size. */
   readonly lost: readonly DamagedObject[]
-  /** The names of those, and of objects that failed a verification. */
+  /** The names of the objects in `lost`, and of those that failed a verification. */
   readonly damaged: readonly string[]
   readonly gaps: readonly Absent[]
   readonly restores: Restores
-  /** When it was complete, by the best clock that is known. ISO 8601. */
+  /** The time at which the backup was completed, by the most reliable clock known. ISO 8601. */
   readonly finished: string
 }
 
-/** To assess it again once the masters' versions are known, pass the result back in. */
+/** Assesses a backup. To assess it again once the masters' versions are known, pass the result back in. */
 export function assessBackup<E extends Evidence>(evidence: E, versions: KnownVersions = {}): E & Assessment {
   const { manifest, signed, verification, written, dating = datedByName(manifest.backup) } = evidence
   const { running = [], taken = versionsIn(manifest) } = versions
@@ -83,11 +83,14 @@ export function assessBackup<E extends Evidence>(evidence: E, versions: KnownVer
 export const restorableFrom = ({ restores }: Pick<Assessment, 'restores'>, what: What): Restorable =>
   restores.find(one => one.what === what) ?? { can: 'absent' }
 
-/** Also if that depends on versions that nobody knows. */
+/** True if the backup can restore this, or if that depends on versions that are not known. */
 export const mayRestore = (assessment: Pick<Assessment, 'restores'>, what: What): boolean =>
   ['yes', 'depends'].includes(restorableFrom(assessment, what).can)
 
-/** Not good, but every restore works as from a good one: its name is wrong, say, or only SHA256SUMS is lost. */
+/**
+ * True if the backup is not good but restores like a good one, for example if its name is wrong or only SHA256SUMS is
+ * lost.
+ */
 export const isFlawedButRestorable = ({ problem, signed, damaged }: Assessment & Evidence): boolean =>
   problem !== undefined && signed.by === 'trusted' && damaged.length === 0
 

@@ -1,4 +1,4 @@
-// Removes the folder of a backup, and says how long the store keeps it.
+// Removes the folder of a backup, and finds out how long the store protects it from deletion.
 import { ifThere } from '../base/errors.ts'
 import { mapParallel } from '../base/parallel.ts'
 import { type Cluster, requestsAtOnce } from './backups.ts'
@@ -45,12 +45,12 @@ export async function refuseFinished(store: Store, folder: string): Promise<void
   )
 }
 
-/** The latest date until which the store protects any of these; undefined if it protects none. */
+/** Describes until when the store protects any of these keys from deletion. Returns undefined if it protects none. */
 export async function keptByStore(store: Store, keys: readonly string[]): Promise<string | undefined> {
   return sayKept(await mapParallel(keys, requestsAtOnce, key => store.keptUntil(key)))
 }
 
-/** Locks that we may not see keep nothing: in such a bucket, deleting only hides a version. */
+/** Locks that we are not allowed to see are ignored: in such a bucket, deleting only hides a version. */
 export function sayKept(all: readonly KeptUntil[]): string | undefined {
   if (all.includes('held')) return 'kept by a legal hold'
   const dates = all.flatMap(kept => (kept instanceof Date ? kept.getTime() : []))

@@ -1,4 +1,4 @@
-// Writes a backup: objects first, the manifest last. Without it there is no backup.
+// Writes a backup: objects first, the manifest last. Without the manifest there is no backup.
 import { Failed, ifThere } from '../base/errors.ts'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
 import { backupFolder, deleteFolder, refuseFinished } from './backup-folder.ts'
@@ -19,13 +19,13 @@ import {
 import { signature } from './signed.ts'
 import { isNotFound, type Store, StoreError } from './store.ts'
 
-/** With age, after compression. */
+/** Encrypts an already compressed stream with age. */
 export type Encryption = (compressed: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
 
 export interface BackupPlace {
   readonly store: Store
   readonly cluster: { readonly name: string; readonly id: string }
-  /** The name of the run that takes it. */
+  /** The backup's name, which is the id of the run that takes it. */
   readonly backup: string
   readonly encryption: Encryption | 'none'
   /** Whether to read back and compare every object before the backup counts. */
@@ -33,13 +33,13 @@ export interface BackupPlace {
   readonly signedBy: PrivateSshKey | 'nobody'
 }
 
-/** What the manifest says besides the objects. */
+/** The manifest's fields that describe the backup itself rather than its objects. */
 export type Circumstances = Pick<Manifest, 'dcosctl' | 'started' | 'finished' | 'host' | 'way' | 'absent'>
 
 export interface BackupWriter {
   /**
-   * Streams an object into the backup, compressed. If `plain` throws, there is no object.
-   * @param content called when `plain` has ended: the facts that were decoded on the way
+   * Compresses and streams an object into the backup. If `plain` throws, no object is stored.
+   * @param content called after `plain` has ended; returns the facts that were decoded from it
    */
   object(name: string, plain: AsyncIterable<Uint8Array>, content: () => Content): Promise<BackupObject>
   /** Writes the manifest. When it returns, the backup is complete and final. */
@@ -53,7 +53,7 @@ export function backupWriter({ store, cluster, backup, encryption, readBack, sig
   if (!isBackupId(backup)) throw new Failed(`${backup} is not the id of a backup`)
   const objects = new Map<string, BackupObject>()
   let committed = false
-  let ourManifest: Buffer | undefined // from when we try to write it
+  let ourManifest: Buffer | undefined // Set as soon as we attempt to write the manifest.
   let unused: Promise<void> | undefined
 
   const readAgain = async (name: string, wanted: { readonly bytes: number; readonly sha256: string }) => {

@@ -5,16 +5,19 @@ import { isNotFound, type Store } from './store.ts'
 
 export interface Cluster {
   readonly name: string
-  /** From the znode `/cluster-id`: tells apart clusters of the same name. */
+  /** The id from the znode `/cluster-id`, which distinguishes clusters with the same name. */
   readonly id: string
 }
 
-/** For small objects, where only the round trip counts. */
+/** The concurrency for requests for small objects, where latency dominates. */
 export const requestsAtOnce = 32
 
 export type SeenManifest = { readonly manifest: Manifest } | { readonly problem: string; readonly missing: boolean }
 
-/** Returns a missing or damaged manifest as such. @throws StoreError if the store fails */
+/**
+ * Reads a backup's manifest. A missing or damaged one is reported in the result.
+ * @throws StoreError if the store fails
+ */
 export async function readManifest(store: Store, clusterName: string, backup: string): Promise<SeenManifest> {
   try {
     const bytes = await collected(await store.get(`${clusterName}/${backup}/${manifestName}`), largestManifest)

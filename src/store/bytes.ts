@@ -5,7 +5,7 @@ import type { Stored } from './store.ts'
 /** A stream that is measured while somebody else reads it. */
 export interface Measured {
   readonly stream: AsyncIterable<Uint8Array>
-  /** Final once the stream has ended. */
+  /** Returns the size and digest so far. They are final once the stream has ended. */
   soFar(): Stored
 }
 
@@ -49,12 +49,12 @@ export async function* inPieces(
   return undefined
 }
 
-/** In lower-case hex. */
+/** Returns the SHA-256 digest in lower-case hex. */
 export function sha256(bytes: Uint8Array | string): string {
   return createHash('sha256').update(bytes).digest('hex')
 }
 
-/** Fails beyond `atMost` bytes: a few bytes can decompress to any number. */
+/** Throws if the stream exceeds `atMost` bytes, because a few bytes can decompress to any size. */
 export async function* limited(source: AsyncIterable<Uint8Array>, atMost: number): AsyncGenerator<Uint8Array> {
   let bytes = 0
   for await (const chunk of source) {

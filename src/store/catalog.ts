@@ -1,4 +1,4 @@
-// The backups of a store, assessed and in order. It is listed once; the rest is read when it is asked for.
+// The backups in a store, assessed and sorted. The store is listed once, and everything else is read on demand.
 import { mapParallel } from '../base/parallel.ts'
 import { type Assessment, assessBackup, type Evidence } from './assessment.ts'
 import { type Cluster, readManifest, requestsAtOnce } from './backups.ts'
@@ -18,34 +18,37 @@ import { type Signed, type Signer, whoSigned } from './signed.ts'
 import { isArchived, type Store } from './store.ts'
 import { readVerified, type SeenRecord } from './verified.ts'
 
-/** Bytes of manifests in memory at once: nearly 10,000 real ones. Others may add huge ones. */
+/**
+ * The total size of the manifests held in memory: enough for nearly 10,000 real ones. Anyone with write access could
+ * add huge ones.
+ */
 const maxManifestBytesInAll = 128 * largestManifest
 
 interface StoredEvidence extends Evidence, Pick<FinishedFolder, 'backup' | 'written' | 'hasArchivedObjects'> {
   readonly written: Date
-  /** The record of verifications, whoever signed it. */
+  /** The verification record, whoever signed it. */
   readonly verified: SeenRecord | undefined
-  /** When a restore last read it. */
+  /** The time at which a restore last read this backup. */
   readonly restored: Date | undefined
 }
 
 export type AssessedBackup = StoredEvidence & Assessment
 
 type Unreadable =
-  /** Moved to Glacier: nothing is known about it until it is retrieved. */
+  /** The backup was moved to Glacier. Nothing is known about it until it is retrieved. */
   | { readonly is: 'archived' }
-  /** Its manifest can't be read. */
+  /** The backup's manifest can't be read. */
   | { readonly is: 'damaged'; readonly why: string }
-  /** Of another cluster with the same name. Never touched. */
+  /** The backup belongs to another cluster with the same name, and is never touched. */
   | { readonly is: 'foreign'; readonly clusterId: string }
 
 type CatalogEntry = ({ readonly is: 'whole' } & AssessedBackup) | (Unreadable & Dated)
 
 export type OwnEntry = Exclude<CatalogEntry, { readonly is: 'foreign' }>
 
-/** Each oldest first. */
+/** All backups in a store, grouped by state. Each list is sorted oldest first. */
 export interface Backups {
-  /** Those with a readable manifest, good or not. */
+  /** The backups with a readable manifest, whether good or not. */
   readonly assessed: readonly AssessedBackup[]
   readonly archived: readonly { readonly backup: string }[]
   readonly damaged: readonly { readonly backup: string; readonly why: string }[]
@@ -56,17 +59,17 @@ export interface Backups {
 /** A folder without a manifest: a killed backup, or one that is being written now. */
 type Leftover = Pick<Folder, 'backup' | 'lastWrite' | 'bytes'>
 
-/** Methods throw StoreError. */
+/** The backups in one store. Methods throw StoreError. */
 export interface Catalog {
   readonly leftovers: readonly Leftover[]
-  /** Undefined if the store has no manifest of that name. */
+  /** Returns a backup by name, or undefined if the store has no manifest for it. */
   get(backup: string): Promise<CatalogEntry | undefined>
-  /** Without those of other clusters. Reads each backup only when you get to it. */
+  /** Yields this cluster's backups, newest first. Each backup is read only when it is reached. */
   newestFirst(): AsyncGenerator<OwnEntry>
   all(): Promise<Backups>
 }
 
-/** Manifests never change, and neither do good signatures: remember them while a command runs. */
+/** Manifests and valid signatures never change, so they are cached while a command runs. */
 export interface KnownBackups {
   readonly manifests: Map<string, Manifest>
   readonly signed: Map<string, Signed>
@@ -144,13 +147,13 @@ export async function openCatalog(store: Store, cluster: Cluster, options: Catal
   }
 }
 
-/** Good or not. @throws StoreError */
+/** Returns the newest backup, whether good or not. @throws StoreError */
 export async function findNewest(catalog: Catalog, except?: string): Promise<OwnEntry | undefined> {
   for await (const entry of catalog.newestFirst()) if (entry.backup !== except) return entry
   return undefined
 }
 
-/** Real manifests are small: read first, they can't be crowded out by huge ones. */
+/** Selects the manifests that fit into memory, smallest first, so that huge ones can't crowd out the real ones. */
 function smallestFirst(folders: readonly Folder[]): ReadonlySet<string> {
   const bytesOf = ({ sizes }: Folder) => sizes.get(manifestName) ?? 0
   const fitting = new Set<string>()
@@ -165,7 +168,7 @@ function smallestFirst(folders: readonly Folder[]): ReadonlySet<string> {
 
 type Read = ({ readonly is: 'whole' } & StoredEvidence) | Unreadable
 
-/** Asks for nothing that the listing shows to be absent. */
+/** Reads a backup's manifest, signature and records, skipping any that the listing shows to be absent. */
 async function readEvidence(
   store: Store,
   cluster: Cluster,

@@ -5,14 +5,14 @@ import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib'
 import { writeAndWait } from '../formats/write-to-stream.ts'
 import { inPieces } from './bytes.ts'
 
-/** Bytes per call. With smaller ones, switching threads costs as much as the compression itself. */
+/** The input size per zstd call. With smaller chunks, switching threads costs as much as the compression itself. */
 export const bytesPerCall = 1024 * 1024
 
 /**
- * As `zstd -1 --long=23 --zstd=lmml=256,lhrlog=9`, which any `zstd -d` reads. ZooKeeper's log and
- * snapshot repeat each other megabytes apart: with this window they shrink by 10 to 50 % more than
- * at level 3, and faster. What repeats there is whole znodes, so longer matches do, looked for less
- * often: up to 12 % smaller than with zstd's own values, in 6 % less time.
+ * Equivalent to `zstd -1 --long=23 --zstd=lmml=256,lhrlog=9`, which any `zstd -d` reads. ZooKeeper's log and snapshot
+ * repeat each other megabytes apart, so this window shrinks them by 10 to 50 % more than level 3, and faster. The
+ * repeats are whole znodes, so searching less often for longer matches is enough: up to 12 % smaller than with zstd's
+ * defaults, in 6 % less time.
  */
 const params = {
   [constants.ZSTD_c_compressionLevel]: 1,
@@ -23,7 +23,7 @@ const params = {
   [constants.ZSTD_c_checksumFlag]: 1,
 }
 
-/** Every frame has a checksum of its content. */
+/** Compresses a stream. Every frame has a checksum of its content. */
 export function compressed(plain: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   const stage = createZstdCompress({ chunkSize: bytesPerCall, params })
   return through(stage, () => feed(plain, stage))
@@ -35,7 +35,7 @@ export function decompressed(stored: AsyncIterable<Uint8Array>): AsyncIterable<U
   return through(stage, () => pipeline(Readable.from(stored, { objectMode: true, highWaterMark: 4 }), stage))
 }
 
-/** Passes on back-pressure, and errors of either end. */
+/** Yields the stage's output, and propagates backpressure and errors from either end. */
 async function* through(stage: Transform, begin: () => Promise<void>): AsyncGenerator<Uint8Array> {
   const flow = begin()
   let failure: { readonly of: unknown } | undefined
@@ -69,7 +69,7 @@ async function feed(plain: AsyncIterable<Uint8Array>, into: Transform): Promise<
   into.end()
 }
 
-/** Stops at the next chunk after the reader has left, not only after a whole piece. */
+/** Stops at the next chunk once the reader has gone, instead of filling a whole buffer first. */
 async function* whileOpen(source: AsyncIterable<Uint8Array>, stage: Transform): AsyncGenerator<Uint8Array> {
   for await (const chunk of source) {
     if (stage.destroyed) throw endedBefore()

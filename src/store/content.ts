@@ -1,4 +1,4 @@
-// What a manifest says of the content of each object, by kind. Numbers beyond 2^53 are hex strings.
+// The manifest's description of each object's content, by kind. Numbers beyond 2^53 are hex strings.
 import { z } from 'zod'
 import type { Json } from '../base/same-json.ts'
 import { objectKinds } from '../plan/backup-objects.ts'
@@ -8,7 +8,7 @@ const known: ReadonlySet<unknown> = new Set(objectKinds.map(({ kind }) => kind))
 export type ContentFields = Readonly<Record<string, Json>>
 const facts = z.record(z.string(), z.json())
 
-/** Of a newer version. Kept as it was written: the manifest's digest covers it. */
+/** Content of a kind from a newer version. It is kept exactly as written, because the manifest's digest covers it. */
 const unknown = z.codec(
   facts.refine(({ kind }) => !known.has(kind), 'lacks a field of its kind'),
   z.object({ kind: z.literal('unknown'), written: facts }),

@@ -22,8 +22,9 @@ export interface CopyRoute {
 }
 
 /**
- * The manifest comes last, so an interrupted copy is a leftover. Only signed bytes are written and
- * nothing is deleted, so copies may be repeated or run side by side. @throws StoreError
+ * Copies a backup. The manifest comes last, so an interrupted copy counts as incomplete. Only signed bytes are written
+ * and nothing is deleted, so copies may be repeated or run concurrently.
+ * @throws StoreError
  */
 export async function copyBackup({ from, to, cluster, trusted }: CopyRoute, manifest: Manifest): Promise<void> {
   const folder = backupFolder(cluster, manifest.backup)
@@ -46,14 +47,17 @@ export async function copyBackup({ from, to, cluster, trusted }: CopyRoute, mani
   if (!(await hasManifest(to, cluster, manifest))) throw notReadBack(to, folder + manifestName)
 }
 
-/** Throws before its end if the bytes are not those of the manifest, so that no object comes of them. */
+/**
+ * Streams an object, and throws before the end if its digest differs from the manifest's, so that a damaged object is
+ * never stored.
+ */
 async function* intact(store: Store, key: string, wanted: Stored): AsyncGenerator<Uint8Array> {
   const { stream, soFar } = measured(await store.get(key, { from: 0, to: wanted.bytes + 1 }))
   yield* stream
   if (soFar().sha256 !== wanted.sha256) throw new StoreError('damaged', store.where, `${key} is damaged`)
 }
 
-/** @throws StoreError if something else stands in its place */
+/** True if the store already has this manifest. @throws StoreError if it has a different or damaged one */
 async function hasManifest(store: Store, cluster: Cluster, manifest: Manifest): Promise<boolean> {
   const there = await readManifest(store, cluster.name, manifest.backup)
   if ('manifest' in there && manifestDigest(there.manifest) === manifestDigest(manifest)) return true

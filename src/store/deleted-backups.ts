@@ -1,4 +1,4 @@
-// Says that a bucket with versions may still have the backups that it no longer lists.
+// Hints that a versioned bucket may still hold the backups that it no longer lists.
 import type { Store } from './store.ts'
 
 export interface DeletedBackupsHint {
@@ -6,7 +6,9 @@ export interface DeletedBackupsHint {
   readonly next: string
 }
 
-/** For a store that lacks backups. Undefined if it keeps no old versions, or does not answer. */
+/**
+ * Returns the hint for a store that lacks backups. Undefined if the store keeps no old versions, or does not answer.
+ */
 export async function findDeletedBackupsHint(store: Store): Promise<DeletedBackupsHint | undefined> {
   if (!(await store.staysAfterRemoval().catch(() => undefined))) return undefined
   return {

@@ -3,8 +3,9 @@ import { hasCode } from '../base/errors.ts'
 import { StoreError } from './store.ts'
 
 /**
- * @param what what failed, e.g. `can't write a/b`
- * @param isReadingObject then a path that does not exist is a missing object, not a missing store
+ * Converts a file system error to a StoreError.
+ * @param what the operation that failed, e.g. `can't write a/b`
+ * @param isReadingObject if true, a path that does not exist means a missing object, not a missing store
  */
 export function directoryError(where: string, what: string, error: unknown, isReadingObject = false): StoreError {
   if (error instanceof StoreError) return error

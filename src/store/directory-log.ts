@@ -1,4 +1,4 @@
-// Writes the requests to a directory to the debug log.
+// Logs every request to a directory store in the debug log.
 import { basename } from 'node:path'
 import { formatForLog, type LoggedOperation, logged, logOperation } from '../base/debug-log.ts'
 import type { Store } from './store.ts'

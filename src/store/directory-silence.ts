@@ -1,32 +1,38 @@
-// Gives up on a directory whose mount hangs, for all calls of this process at once.
+// Times out all of this process's calls to a directory whose mount hangs.
 import { trackCall } from '../base/pending-calls.ts'
 import { StoreError } from './store.ts'
 
-/** As long as for S3. Counted in ticks, so that a process that was suspended gives up nothing. */
+/** The same limit as for S3. It is counted in ticks, so that time in which the process was suspended does not count. */
 const maxSilentTicks = 140
 const tickMs = 1000
 
 /**
- * A call that hangs keeps one of Node's threads (4, or 8 through bin/dcosctl) for good.
- * The journal, compression and the other stores need the rest.
+ * A hung call occupies one of Node's threads (4, or 8 through bin/dcosctl) forever. The journal, compression and the
+ * other stores need the rest.
  */
 const maxCallsAtOnce = 3
 
-/** They may hold open files. The garbage collector would close those on the main thread, and hang or throw. */
+/**
+ * Keeps abandoned calls and their results alive, because they may hold open files. The garbage collector would close
+ * those on the main thread, and hang or throw.
+ */
 const abandoned: unknown[] = []
 
 export type Guard = <T>(call: () => Promise<T>) => Promise<T>
 
 const guards = new Map<string, Guard>()
 
-/** By path: a backup opens its store several times. */
+/** Returns the guard for a path. Guards are shared, because a backup opens its store several times. */
 export function guardFor(where: string): Guard {
   const guard = guards.get(where) ?? createGuard(where)
   guards.set(where, guard)
   return guard
 }
 
-/** All calls fail once none has returned for too long, and until one does. Calls must not be nested. */
+/**
+ * Creates a guard that fails all calls once none has returned for too long, until one does return. Calls must not be
+ * nested.
+ */
 export function createGuard(where: string, everyMs = tickMs): Guard {
   const waiting: (() => void)[] = []
   const unanswered = new Set<() => void>()

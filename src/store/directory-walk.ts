@@ -7,7 +7,7 @@ import type { Listed } from './store.ts'
 
 type Told = <T>(what: string, work: () => Promise<T>) => Promise<T>
 
-/** All files whose key begins with `prefix`, unfinished ones too. Ignores links. */
+/** Yields all files whose key begins with `prefix`, including unfinished ones. Ignores symbolic links. */
 export async function* walk(root: string, prefix: string, told: Told): AsyncGenerator<Listed> {
   yield* below(root, prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix, told)
 }
@@ -43,7 +43,7 @@ function sortKey({ name, isFolder }: Entry): Buffer {
   return Buffer.from(isFolder ? `${name}/` : name)
 }
 
-/** The file may be removed by somebody else in the meantime. */
+/** Returns undefined if somebody else has removed the file in the meantime. */
 async function factsOf(path: string): Promise<{ bytes: number; modified: Date } | undefined> {
   const facts = await ifThere(lstat(path))
   return facts === undefined ? undefined : { bytes: facts.size, modified: facts.mtime }

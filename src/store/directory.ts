@@ -14,7 +14,7 @@ import { walk } from './directory-walk.ts'
 import { type Mounts, missingMount, mountsOfThisHost } from './mounts.ts'
 import { type ByteRange, checkKey, type Store, type Stored, StoreError, unfinishedMark } from './store.ts'
 
-/** `root` has to exist: a share that is not mounted must not look like an empty store. */
+/** Creates a store in `root`, which must exist: an unmounted share must not look like an empty store. */
 export function directoryStore(
   root: string,
   mounts: () => Promise<Mounts> = mountsOfThisHost,
@@ -151,10 +151,13 @@ async function makeFolders(root: string, folder: string): Promise<void> {
   }
 }
 
-/** One sync of gigabytes to a slow share would look like a mount that hangs. */
+/** Sync regularly, because one sync of gigabytes to a slow share would look like a hung mount. */
 const maxUnsyncedBytes = 32 * 1024 * 1024
 
-/** `told` explains errors of our own I/O only; those of the caller's stream stay as they are. */
+/**
+ * Writes the stream to the file. Only errors of our own I/O are converted; those of the caller's stream pass through
+ * unchanged.
+ */
 async function write(
   file: FileHandle,
   body: AsyncIterable<Uint8Array>,
@@ -163,7 +166,7 @@ async function write(
   const { stream, soFar } = measured(body)
   let unsyncedBytes = 0
   for await (const chunk of stream) {
-    await told(() => file.writeFile(chunk)) // from where the file stands, all of it
+    await told(() => file.writeFile(chunk)) // writeFile writes the whole chunk at the file's current position.
     unsyncedBytes += chunk.byteLength
     if (unsyncedBytes < maxUnsyncedBytes) continue
     await told(() => file.datasync())
@@ -175,7 +178,7 @@ async function write(
 
 async function claimName(unfinished: string, path: string): Promise<'created' | 'exists'> {
   try {
-    await link(unfinished, path) // unlike rename, never replaces
+    await link(unfinished, path) // Unlike rename, link never replaces an existing file.
   } catch (error) {
     if (hasCode(error, 'EEXIST')) return 'exists'
     throw error
@@ -204,7 +207,7 @@ async function* read(
   }
 }
 
-/** Also removes the folders that this leaves empty. */
+/** Removes a file, and any folders that this leaves empty. */
 async function remove(root: string, path: string): Promise<void> {
   try {
     await unlinkBelow(root, path)

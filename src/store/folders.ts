@@ -1,4 +1,4 @@
-// Lists a store once, and says what the listing alone shows of each backup.
+// Lists a store once, and collects what the listing alone shows about each backup.
 import { isBackupId, manifestName } from './manifest.ts'
 import type { Listed, Store } from './store.ts'
 
@@ -8,7 +8,7 @@ export interface Folder {
   readonly written: Date | undefined
   readonly lastWrite: Date
   readonly bytes: number
-  /** Bytes, by the name in the folder. */
+  /** The size in bytes of each object, by its name in the folder. */
   readonly sizes: ReadonlyMap<string, number>
   readonly hasRecord: boolean
   /** When the record of a restore was written. */
@@ -21,13 +21,13 @@ export type FinishedFolder = Folder & { readonly written: Date }
 
 export const isFinished = (folder: Folder): folder is FinishedFolder => folder.written !== undefined
 
-/** Where `verify` records what it found. */
+/** Returns the key under which `verify` records its results. */
 export const recordKey = (cluster: string, backup: string): string => `${cluster}/verified/${backup}.json`
 
-/** Begins like the other record, so that every version deletes it with its backup. */
+/** This key extends the verification record's key, so that every dcosctl version deletes it with its backup. */
 export const restoredKey = (cluster: string, backup: string): string => `${recordKey(cluster, backup)}.restored`
 
-/** Sorted by name. @throws StoreError */
+/** Returns the cluster's backup folders, sorted by name. @throws StoreError */
 export async function listFolders(store: Store, cluster: string): Promise<readonly Folder[]> {
   const folders = new Map<string, Omit<Folder, 'hasRecord' | 'restored'> & { readonly sizes: Map<string, number> }>()
   const records = new Map<string, Date>()

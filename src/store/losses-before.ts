@@ -3,7 +3,11 @@ import type { AssessedBackup, Catalog } from './catalog.ts'
 import { findEarlier } from './newest-good.ts'
 import { findLosses, type Loss, shrinking } from './shrunk.ts'
 
-/** @param limits `checks.limits` of the cluster file. @throws StoreError */
+/**
+ * Finds counts that dropped sharply since earlier backups.
+ * @param limits `checks.limits` of the cluster file
+ * @throws StoreError
+ */
 export async function findLossesBefore(
   catalog: Catalog,
   backup: AssessedBackup,

@@ -7,12 +7,12 @@ import { inOrder } from '../base/same-json.ts'
 import { sha256 } from './bytes.ts'
 import { type Content, type ContentOf, content } from './content.ts'
 
-/** Bytes. With three masters a manifest has 10 KB, with nine 15 KB. */
+/** A real manifest has 10 KB with three masters, and 15 KB with nine. */
 export const largestManifest = 1024 * 1024
 
 export const manifestName = 'manifest.json'
 export const sumsName = 'SHA256SUMS'
-/** Check it with `ssh-keygen -Y verify`. */
+/** The manifest's signature, which can be checked with `ssh-keygen -Y verify`. */
 export const signatureName = 'manifest.json.sig'
 
 const kept: readonly string[] = [manifestName, sumsName, signatureName]
@@ -31,7 +31,7 @@ export const storedObjectName = z
   .regex(/^[A-Za-z0-9_][A-Za-z0-9._@+=-]*(\/[A-Za-z0-9_][A-Za-z0-9._@+=-]*)*$/, 'is not a name of an object')
   .refine(name => !kept.includes(name), 'is kept for the backup itself')
 
-/** It is shown before anybody asks who signed the backup, so it must not look like lines of ours. */
+/** This text is printed before the signature is checked, so it must not be able to fake lines of our output. */
 const shownText = z.string().regex(/^[^\r\n]+$/, 'is not one line')
 
 /** `decoded`: its content was readable when written. `stored`: its bytes were read back as well. */
@@ -55,7 +55,7 @@ const manifest = z.strictObject({
   dcosctl: shownText,
   started: moment,
   finished: moment,
-  /** The control host. */
+  /** The host on which dcosctl ran. */
   host: shownText,
   way: z.enum(['files', 'stopped', 'api']),
   encryption: z.enum(['none', 'age']),
@@ -87,7 +87,8 @@ export function isBackupId(name: string): boolean {
 }
 
 /**
- * The digest covers every byte before its own line: `head -n -2 manifest.json | sha256sum`.
+ * Serializes a manifest. Its digest covers every byte before the digest's own line: `head -n -2 manifest.json |
+ * sha256sum`.
  * @throws ZodError for an invalid manifest, RangeError for one that is too large to be read again
  */
 export function manifestBytes(value: Manifest): Buffer {
@@ -127,7 +128,7 @@ const sorted = (value: z.input<typeof manifest>) => ({
   objects: value.objects.map(one => ({ ...one, content: inOrder(one.content) })),
 })
 
-/** In the format of `sha256sum -c`. */
+/** Formats the objects' digests for `sha256sum -c`. */
 export function sumsText(objects: readonly { readonly name: string; readonly sha256: string }[]): string {
   return objects.map(({ name, sha256 }) => `${sha256}  ${name}\n`).join('')
 }

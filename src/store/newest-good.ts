@@ -1,4 +1,4 @@
-// Finds the newest good backup, and says why newer ones were passed over.
+// Finds the newest good backup, and says why newer ones were skipped.
 import { damage, type Problem } from './assessment.ts'
 import type { AssessedBackup, Catalog, OwnEntry } from './catalog.ts'
 import { oldestFirst } from './order.ts'
@@ -6,20 +6,24 @@ import { figuresIn } from './shrunk.ts'
 
 interface PassedOver extends Problem {
   readonly backup: string
-  /** Missing if its manifest can't be read. */
+  /** The backup's assessment. Undefined if its manifest can't be read. */
   readonly assessed?: AssessedBackup
 }
 
 export interface NewestGood {
   readonly newest: AssessedBackup | undefined
-  /** Those that are not good, newest first. Without `newest`, all that were looked at. */
+  /** The skipped backups that are not good, newest first. If there is no `newest`, this has all that were checked. */
   readonly passedOver: readonly PassedOver[]
 }
 
-/** A month of nights. If none of them will do, reading the manifests of years would not help. */
+/** A month of nightly backups. If none of them is usable, reading years of manifests would not help. */
 const maxLookedAt = 31
 
-/** @param fits whether a good backup is of use here. @throws StoreError */
+/**
+ * Returns the newest good backup.
+ * @param fits says whether a good backup suits the caller
+ * @throws StoreError
+ */
 export async function findNewestGood(
   catalog: Catalog,
   fits: (backup: AssessedBackup) => boolean = () => true,
@@ -41,8 +45,8 @@ export function backupProblem(entry: OwnEntry): Problem | undefined {
 }
 
 /**
- * The good backups before this one, newest first, until each of its figures is found in one: what `findLosses` needs.
- * If it is not trusted itself, those with the same problem count, too.
+ * Returns the good backups before `after`, newest first, until each of its counts is found in one, as `findLosses`
+ * needs. If `after` has a problem itself, backups with the same kind of problem count too.
  * @throws StoreError
  */
 export async function findEarlier(catalog: Catalog, after: AssessedBackup): Promise<readonly AssessedBackup[]> {

@@ -7,10 +7,13 @@ import { type Store, StoreError } from './store.ts'
 
 export type Decrypt = (encrypted: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>
 
-/** Encrypted for other keys. Damage at the start looks the same; the digest tells them apart. */
+/**
+ * Thrown if an object is encrypted for other keys. Damage at its start looks the same, and only the digest tells the
+ * two apart.
+ */
 export class WrongIdentity extends Failed {
   override readonly name = 'WrongIdentity'
-  /** Its name, where the reader knows it. */
+  /** The backup's name, if the reader knows it. */
   backup: string | undefined
 }
 
@@ -21,8 +24,8 @@ export interface ObjectPlace {
 }
 
 /**
- * Read to the end: only the last step compares the digests.
- * @throws WrongIdentity, or StoreError `damaged` if the bytes are not those of the manifest
+ * Streams an object's plain bytes. Read to the end, because the digests are compared only then.
+ * @throws WrongIdentity, or StoreError `damaged` if the bytes differ from the manifest
  */
 export async function* openObject(
   { store, cluster, backup }: ObjectPlace,
@@ -48,7 +51,7 @@ export async function* openObject(
   const { sha256: plainSha256 } = plain.soFar()
   if (plainSha256 !== object.plainSha256)
     throw damaged(`has plain bytes with SHA-256 ${plainSha256}, not ${object.plainSha256}`)
-  // Decompression may end before the last bytes, which count as well.
+  // Decompression may finish before the last stored bytes, which the digest also covers.
   for await (const _ of stored.stream);
   const { sha256 } = stored.soFar()
   if (sha256 !== object.sha256) throw damaged(`has SHA-256 ${sha256}, not ${object.sha256}`)

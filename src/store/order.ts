@@ -1,21 +1,20 @@
-// The one order of backups. Pure.
-// A backup's name says when it was taken. A wrong clock makes that false, so two more witnesses are heard: the time at
-// which the store received it, and ZooKeeper's zxid, which only grows, also across a restore. Neither is enough alone:
-// a copy arrives late, and a ZooKeeper that was wiped counts from 0.
+// Defines the order of backups. Pure. A backup's name says when it was taken, but a wrong clock falsifies that. So two
+// more sources are used: the time at which the store received it, and ZooKeeper's zxid, which only grows, even across a
+// restore. Neither is enough alone: a copy arrives late, and a wiped ZooKeeper counts from 0.
 import { type Manifest, takenAt } from './manifest.ts'
 import { hasShrunk } from './shrunk.ts'
 
-/** Between the clocks of two machines. */
+/** The tolerated difference between the clocks of two machines. */
 export const maxClockSkewMs = 15 * 60 * 1000
 
 export interface Dated {
   readonly backup: string
-  /** Its place in the order: the time in its name, unless that is known to be wrong. */
+  /** The time by which the backup is sorted: the time in its name, unless that is known to be wrong. */
   readonly takenAt: Date
 }
 
 export interface Dating extends Dated {
-  /** How the time in its name is wrong, if it is. */
+  /** Set if the time in the backup's name is wrong, and says in which direction. */
   readonly misdated?: 'too-early' | 'too-late'
 }
 
@@ -37,13 +36,13 @@ const isAfter = (ms: number, time: Date): boolean => ms > time.getTime() + maxCl
 export const isAheadOfStore = (one: Received): boolean => isAfter(nameMs(one), one.written)
 
 /**
- * For each backup whose name the listing puts in doubt, the backup to compare it with.
- * @param byName sorted by name
+ * For each backup whose name conflicts with the store's timestamps, returns the backup to compare it with.
+ * @param byName the backups, sorted by name
  */
 export function findWitnesses<T extends Received>(byName: readonly T[], now: Date): ReadonlyMap<string, T> {
   const witnesses = new Map<string, T>()
-  // Dated too late? Then one with an earlier name has arrived after it: that holds whatever the store's clock says.
-  // If only this host doubts the name, compare it with the last one before it that the clocks agree about.
+  // A backup may be dated too late if one with an earlier name arrived after it, whatever the store's clock says. If
+  // only this host doubts the name, compare it with the last earlier backup on which the clocks agree.
   let plausible: T | undefined
   const arrivedLater: T[] = []
   for (const one of byName) {
@@ -55,7 +54,7 @@ export function findWitnesses<T extends Received>(byName: readonly T[], now: Dat
     if (isArrivalCredible) arrivedLater.push(one)
     if (isArrivalCredible && !isAhead) plausible = one
   }
-  // Dated too early? Then one with a later name was there before it.
+  // A backup may be dated too early if one with a later name arrived before it.
   let latest: T | undefined
   for (const one of byName.toSorted((a, b) => a.written.getTime() - b.written.getTime())) {
     if (isAheadOfStore(one)) continue
@@ -65,13 +64,14 @@ export function findWitnesses<T extends Received>(byName: readonly T[], now: Dat
   return witnesses
 }
 
-/** More than any mistake about a time zone. */
+/** This is more than any time zone mistake can cause. */
 const maxLeapMs = 27 * 60 * 60 * 1000
 
 /**
- * Returns the backups whose name is later than the store's time, if the name is to blame: this host's clock doubts it,
- * too, or names have leapt ahead while the store's clock went on. Otherwise the store's clock may just be behind.
- * @param byName sorted by name
+ * Returns the backups whose name is later than the store's time, if the name is at fault: either this host's clock also
+ * doubts it, or the names jumped ahead while the store's clock ran normally. Otherwise the store's clock may just be
+ * behind.
+ * @param byName the backups, sorted by name
  */
 export function findDatedInFuture(byName: readonly Received[], now: Date): ReadonlySet<string> {
   const aheadMs = (one: Received) => Math.max(0, nameMs(one) - one.written.getTime())
@@ -85,7 +85,10 @@ export function findDatedInFuture(byName: readonly Received[], now: Date): Reado
   return found
 }
 
-/** No later than this, whatever its manifest says: so the newest backups are found without reading all. */
+/**
+ * Returns an upper bound for a backup's date without reading its manifest, so that the newest backups are found without
+ * reading all.
+ */
 export const latestDating = (one: Received, witness: Received | undefined): Dated => ({
   backup: one.backup,
   takenAt: witness && witness.backup > one.backup ? afterBoth(one, witness) : takenAt(one.backup),
@@ -95,8 +98,9 @@ const afterBoth = (one: Received, witness: Received): Date =>
   new Date(Math.max(one.written.getTime(), nameMs(witness) + 1))
 
 /**
- * @param witness from `findWitnesses`, if a trusted key has signed it
- * @param isInFuture from `findDatedInFuture`
+ * Decides when a backup was really taken.
+ * @param witness the backup from `findWitnesses`, if a trusted key has signed it
+ * @param isInFuture the result of `findDatedInFuture` for this backup
  */
 export function dateBackup(one: Readable, witness: Readable | undefined, isInFuture: boolean): Dating {
   const byName: Dating = { ...datedByName(one.backup), ...(isInFuture && { misdated: 'too-late' }) }
@@ -106,7 +110,7 @@ export function dateBackup(one: Readable, witness: Readable | undefined, isInFut
   const isOlderState = own !== undefined && other !== undefined && own < other
   if (witness.backup > one.backup) {
     if (!isNewerState || hasShrunk(one.manifest, witness.manifest)) return byName
-    // An upgrade that pauses before its backup takes it late, by a right clock.
+    // The clock may have been right: an upgrade that pauses before its backup takes it later than its name says.
     const isClockWrong = isAfter(one.written.getTime(), new Date(one.manifest.finished))
     return { ...byName, takenAt: afterBoth(one, witness), ...(isClockWrong && { misdated: 'too-early' }) }
   }
@@ -115,7 +119,7 @@ export function dateBackup(one: Readable, witness: Readable | undefined, isInFut
   return { ...byName, takenAt: new Date(Math.min(one.written.getTime(), nameMs(witness) - 1)), misdated: 'too-late' }
 }
 
-/** The state of ZooKeeper in it. */
+/** Returns the zxid of the ZooKeeper state in the backup. */
 export function zxidIn({ objects }: Manifest): bigint | undefined {
   const [zxid] = objects.flatMap(({ content }) => {
     if (content.kind === 'zookeeper-files') return [content.exactAt]

@@ -11,7 +11,10 @@ export async function recordRemoval(store: Store, cluster: string, backup: strin
   await store.put(removedKey(cluster, backup), once(Buffer.from(`${JSON.stringify(record, undefined, 2)}\n`)))
 }
 
-/** It is back. A key that may not delete leaves the record. @throws StoreError */
+/**
+ * Deletes the removal record once the backup is back. If the credentials may not delete, the record stays.
+ * @throws StoreError
+ */
 export async function clearRemoval(store: Store, cluster: string, backup: string): Promise<void> {
   const isDenied = (error: unknown) => error instanceof StoreError && error.trouble === 'denied'
   if (await wasRemoved(store, cluster, backup)) await ifThere(store.delete([removedKey(cluster, backup)]), isDenied)

@@ -1,4 +1,5 @@
-// What a backup could restore by its manifest alone. Commands ask `assessment.ts`, which adds the other evidence. Pure.
+// Determines what a backup could restore from its manifest alone. Commands use `assessment.ts`, which adds the other
+// evidence. Pure.
 import { z } from 'zod'
 import { listSome } from '../base/text/list-some.ts'
 import { type BackupObject, hasKind, type Manifest, type ObjectOf } from './manifest.ts'
@@ -11,7 +12,7 @@ export type Restorable = (
   | { readonly can: 'no' | 'depends'; readonly why: string }
   | { readonly can: 'absent' }
 ) & {
-  /** What a restore would lose, or what nobody knows about it. */
+  /** A caveat: what a restore would lose, or what is unknown about the backup. */
   readonly but?: string
 }
 
@@ -28,13 +29,13 @@ export const everyWhat: readonly What[] = ['zookeeper', 'replicated-log', 'path'
 /** The objects that a restore of this kind reads. */
 export const objectsFor = ({ objects }: Manifest, what: What): readonly BackupObject[] => objects.filter(reads[what])
 
-/** Undefined if it is a backup of DC/OS. */
+/** Returns the ZooKeeper ensemble's members, or undefined if this is a backup of DC/OS. */
 export const membersIn = ({
   objects,
 }: Manifest): readonly { readonly name: string; readonly address: string }[] | undefined =>
   objects.find(object => hasKind(object, 'cluster-file'))?.content.members
 
-/** The masters' versions: several during an upgrade, none if the manifest is too old to say. */
+/** Returns the masters' versions: several during an upgrade, and none if the manifest is too old to record them. */
 export const versionsIn = ({ objects }: Manifest): readonly string[] => [
   ...new Set(
     objects.flatMap(({ content }) => (content.kind === 'node-files' && content.version ? content.version : [])),
@@ -59,7 +60,7 @@ export function restorableIfIntact(
   return fits.can === 'no' ? fits : { ...data, ...fits }
 }
 
-/** The members had different data, and no majority had the same. */
+/** True if the ZooKeeper members had different data, and no majority agreed. */
 export const lacksMajority = (backup: Manifest): boolean =>
   objectsFor(backup, 'path').some(({ content }) => 'noMajority' in content && content.noMajority === true)
 
@@ -69,7 +70,8 @@ const restorableZookeeper = (backup: Manifest): Restorable =>
     : { can: 'yes' }
 
 /**
- * Whether its replicated logs are whole, and as new as the registry that the leader had. Older releases did not compare them.
+ * Checks whether the backup's replicated logs are complete, and as new as the leader's registry was. Older releases did
+ * not compare them.
  */
 export function restorableLogs({ objects }: Pick<Manifest, 'objects'>): Restorable {
   const copies = objects.filter(object => hasKind(object, 'replicated-logs')).map(({ content }) => content)
@@ -92,13 +94,16 @@ const concernsOf = ({ logs }: ObjectOf<'replicated-logs'>['content']): readonly 
     (log.safeParse(value).data?.concerns ?? []).map(concern => `${name}: ${concern}`),
   )
 
-/** Masters whose logs had holes when the backup was taken. They vote all the same. */
+/** Returns the masters whose logs had holes when the backup was taken. Such masters still vote. */
 export const incompleteLogs = ({ objects }: Pick<Manifest, 'objects'>) =>
   objects.flatMap(object => (hasKind(object, 'replicated-logs') ? (object.content.incomplete ?? []) : []))
 
 export const repairLogs = (master: string): string => `dcosctl restore --only replicated-log --node ${master}`
 
-/** Files of ZooKeeper and Mesos fit only the DC/OS version that wrote them. Parameters as above. */
+/**
+ * Files of ZooKeeper and Mesos can be restored only into the DC/OS version that wrote them. `now` holds the running
+ * versions, and `then` the backup's.
+ */
 export function fitsVersion(now: readonly string[], then: readonly string[]): Restorable {
   const [taken, running] = [then.join(' and '), now.join(' and ')]
   if (then.length > 1) return { can: 'no', why: `was taken in the middle of an upgrade, from DC/OS ${taken}` }

@@ -1,4 +1,4 @@
-// Records beside a backup that a restore has read it. The record only keeps, so it needs no signature.
+// Records next to a backup that a restore has read it. The record can only prevent deletion, so it needs no signature.
 import { z } from 'zod'
 import { collected, once } from './bytes.ts'
 import { restoredKey } from './folders.ts'
@@ -10,7 +10,10 @@ export const daysKeptAfterRestore = 30
 export const recordRestore = (store: Store, cluster: string, backup: string, only: string): Promise<void> =>
   write(store, cluster, backup, { only, at: new Date().toISOString() })
 
-/** Keeps the time: else each copy would keep the backup for another 30 days. @throws StoreError */
+/**
+ * Copies a restore record with its original time. Otherwise each copy would keep the backup for another 30 days.
+ * @throws StoreError
+ */
 export const copyRestored = (store: Store, cluster: string, backup: string, restored: Date): Promise<void> =>
   write(store, cluster, backup, { firstWritten: restored.toISOString() })
 
@@ -23,8 +26,8 @@ const copy = z.object({ firstWritten: z.iso.datetime() })
 const maxRecordBytes = 16 * 1024
 
 /**
- * When the restore was, by a store's clock: that of the restoring host may be wrong.
- * @param written when this store received the record
+ * Returns the time of the restore by a store's clock, since the restoring host's clock may be wrong.
+ * @param written the time at which this store received the record
  * @throws StoreError
  */
 export async function readRestored(store: Store, cluster: string, backup: string, written: Date): Promise<Date> {

@@ -29,10 +29,12 @@ export async function deleteObjects(
   throw new StoreError(trouble, whereOf(options), `can't remove: ${saw} ${first.Message ?? ''}`)
 }
 
-/** Google answers 400, under several names (supabase/storage#898, s3tools/s3cmd#1222). */
+/**
+ * Google rejects batch deletes with status 400, under several error names (supabase/storage#898, s3tools/s3cmd#1222).
+ */
 const takesOneByOne = (error: unknown): boolean => isNotImplemented(error) || facts(error).status === 400
 
-/** The date may have passed. */
+/** Returns until when an object is locked. The date may be in the past. */
 export async function lockOfObject(sdk: Sdk, client: S3Client, options: S3Options, Key: string): Promise<KeptUntil> {
   const object = { Bucket: options.bucket, Key }
   const head = await ifThere(client.send(new sdk.HeadObjectCommand(object)), error => facts(error).status === 404)
@@ -40,7 +42,7 @@ export async function lockOfObject(sdk: Sdk, client: S3Client, options: S3Option
   // Only versions can be locked.
   if (head?.ObjectLockRetainUntilDate || !head?.VersionId) return head?.ObjectLockRetainUntilDate
   try {
-    // Without s3:GetObjectRetention, HeadObject silently leaves the lock out. This request is refused.
+    // Without s3:GetObjectRetention, HeadObject silently omits the lock, whereas this request is denied.
     return (await client.send(new sdk.GetObjectRetentionCommand(object))).Retention?.RetainUntilDate
   } catch (error) {
     const { objectLock } = options

@@ -5,13 +5,13 @@ import { StoreError } from './store.ts'
 
 export interface S3Place {
   readonly where: string
-  /** Its key in the cluster file, such as `copies.offsite`. Default: `store`. */
+  /** The store's key in the cluster file, such as `copies.offsite`. Default: `store`. */
   readonly configKey?: string | undefined
   readonly bucket: string
   readonly endpoint: string | undefined
   readonly storageClass?: string | undefined
   readonly profile?: string | undefined
-  /** For messages; undefined if no credentials were found. */
+  /** The access key id to show in messages. Undefined if no credentials were found. */
   readonly accessKeyId: string | undefined
 }
 
@@ -21,7 +21,7 @@ export class NotS3Error extends Failed {
 
 const setting = ({ configKey = 'store' }: S3Place, name: string): string => `${configKey}.s3.${name}`
 
-/** @param what what failed, e.g. `can't write a/b` */
+/** Converts an SDK or network error to a StoreError. @param what the operation that failed, e.g. `can't write a/b` */
 export function s3Error(place: S3Place, what: string, error: unknown): StoreError {
   if (error instanceof StoreError) return error
   const { name, status, message } = facts(error)
@@ -33,7 +33,7 @@ export function s3Error(place: S3Place, what: string, error: unknown): StoreErro
   const { trouble, why, remedy } = explainWay(place, error) ?? explainClass(place, name) ?? explain(place, name, status)
   const said = `${why ?? 'the server refused'} (${[status, name, message].filter(Boolean).join(' ')})`
   return new StoreError(trouble, place.where, `${what}: ${said}`, {
-    ...(message === '' ? {} : { cause: error }), // one without words of its own has nothing to add
+    ...(message === '' ? {} : { cause: error }), // An error without a message adds nothing as a cause.
     ...(remedy === undefined ? {} : { remedy }),
   })
 }
@@ -48,7 +48,7 @@ export function facts(error: unknown): { name: string; status: number | undefine
 
 export const isDenied = (error: unknown): boolean => facts(error).status === 403
 
-/** Google sends this name with 400. */
+/** Google sends the name NotImplemented with status 400. */
 export function isNotImplemented(error: unknown): boolean {
   const { name, status } = facts(error)
   return name === 'NotImplemented' || status === 501 || status === 405
@@ -81,7 +81,7 @@ interface Explained {
 
 const setClock = 'see why, then set it:  timedatectl'
 
-/** Its CA is unknown. */
+/** The TLS errors that mean that the certificate's CA is unknown. */
 const untrusted = new Set([
   'DEPTH_ZERO_SELF_SIGNED_CERT',
   'SELF_SIGNED_CERT_IN_CHAIN',
@@ -94,13 +94,15 @@ function explainClass({ storageClass }: S3Place, name: string): Explained | unde
     const remedy = 'retrieve every object of the backup first, which takes hours:  aws s3api restore-object'
     return { trouble: 'archived', why: 'it is archived', remedy }
   }
-  // Ceph says only InvalidArgument.
+  // Ceph reports an unknown storage class only as InvalidArgument.
   if (storageClass === undefined || !['InvalidStorageClass', 'InvalidArgument'].includes(name)) return undefined
   const remedy = `if the server has no class ${storageClass}, correct storageClass in the cluster file`
   return { trouble: 'unsupported', remedy }
 }
 
-/** Where the proxy or the bucket's own host name is at fault, advice about the endpoint would mislead. */
+/**
+ * Explains errors caused by the proxy or the bucket's own host name, for which advice about the endpoint would mislead.
+ */
 function explainWay({ bucket, endpoint }: S3Place, error: unknown): Explained | undefined {
   if (error instanceof NoWayOut)
     return {
@@ -176,7 +178,7 @@ function explain(place: S3Place, name: string, status: number | undefined): Expl
   return status === undefined ? explainNetwork(place, name) : { trouble: 'other' }
 }
 
-/** For errors that came without an answer of the server. */
+/** Explains errors that came without a response from the server. */
 function explainNetwork(place: S3Place, name: string): Explained {
   const { endpoint } = place
   const [at, url] = [endpoint ?? "Amazon's S3", endpoint ?? 'https://s3.amazonaws.com']

@@ -13,13 +13,15 @@ export interface NewObject {
   isOurs(): Promise<boolean>
 }
 
-/** Servers that ignore `If-None-Match` can't keep apart writers that race. */
+/**
+ * Creates the object unless it exists. On servers that ignore `If-None-Match`, racing writers can overwrite each other.
+ */
 export async function createExclusively(
   sdk: Sdk,
   client: S3Client,
   { to, creation, bytes, isThere, isOurs }: NewObject,
 ): Promise<'created' | 'exists'> {
-  // Ceph 16 ignores the condition on versioned buckets, and Swift refuses it: look first, at least.
+  // Check first, because Ceph 16 ignores the condition on versioned buckets and Swift rejects it.
   if (await isThere()) return 'exists'
   const object = { ...to, ...creation, Body: bytes }
   let condition: { readonly IfNoneMatch?: '*' } = { IfNoneMatch: '*' }

@@ -44,7 +44,10 @@ function requireListing({ Name, IsTruncated, Contents }: ListObjectsOutput): voi
 
 const stuck = (): Error => new Failed('the list is incomplete, and the server does not continue it')
 
-/** Nothing if the server does not tell us: a key that may only read is enough to list and restore backups. */
+/**
+ * Yields nothing if the server denies or lacks this listing, so that read-only credentials are enough to list and
+ * restore backups.
+ */
 export async function* uploadsBelow(sdk: Sdk, client: S3Client, below: Below): AsyncGenerator<MultipartUpload> {
   const seen = new Set<string>()
   for (let markers = {}; ; ) {
@@ -56,7 +59,7 @@ export async function* uploadsBelow(sdk: Sdk, client: S3Client, below: Below): A
     const next = page.NextKeyMarker
       ? { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
       : { KeyMarker: last?.Key, UploadIdMarker: last?.UploadId }
-    // A server that does not continue the list must not keep anybody from the backups.
+    // Stop instead of failing: a server that does not continue the list must not block access to the backups.
     if (!next.KeyMarker || seen.has(JSON.stringify(next))) return
     seen.add(JSON.stringify(next))
     markers = next

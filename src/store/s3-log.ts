@@ -1,4 +1,4 @@
-// Writes each request to S3 to the debug log, retries included. Its URL and headers stay out.
+// Writes each S3 request, including retries, to the debug log. URLs and headers are left out.
 import type { S3Client } from '@aws-sdk/client-s3'
 import { formatForLog, logOperation } from '../base/debug-log.ts'
 

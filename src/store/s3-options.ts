@@ -12,7 +12,7 @@ import { sendUnlessSilent } from './s3-silence.ts'
 export type Sdk = typeof sdk
 
 export interface S3Options {
-  /** For advice: its key in the cluster file. */
+  /** The store's key in the cluster file, used in suggestions. */
   readonly configKey?: string | undefined
   readonly bucket: string
   /** A folder in the bucket, without slashes at its ends, or ''. */
@@ -20,16 +20,18 @@ export interface S3Options {
   readonly region: string
   /** `https://host:port` of a server other than Amazon's. */
   readonly endpoint?: string | undefined
-  /** `https://host/bucket` instead of `https://bucket.host`. By default, whichever works. */
+  /** Uses `https://host/bucket` instead of `https://bucket.host`. By default, whichever works is used. */
   readonly pathStyle?: boolean | undefined
   readonly storageClass?: string | undefined
   /** Encryption by the server. By default the bucket decides. */
   readonly serverSide?: { readonly kind: 'AES256' } | { readonly kind: 'aws:kms'; readonly keyId?: string | undefined }
   /** Protects every object for this many days. The bucket needs Object Lock. */
   readonly objectLock?: { readonly mode: 'GOVERNANCE' | 'COMPLIANCE'; readonly days: number } | undefined
-  /** In ~/.aws. It wins over credentials in the environment. */
+  /** The name of a profile in ~/.aws. It takes precedence over credentials in the environment. */
   readonly profile?: string | undefined
-  /** By default from the environment, ~/.aws, the container or the instance, as the SDK does. */
+  /**
+   * Explicit credentials. By default the SDK takes them from the environment, ~/.aws, the container or the instance.
+   */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: Secret } | undefined
   readonly limits?: S3Limits | undefined
   readonly patience?: S3Patience | undefined
@@ -37,15 +39,15 @@ export interface S3Options {
 
 /** A put uses at most `partBytes` × `partsAtOnce` of memory; S3 takes 10,000 parts per object. */
 export interface S3Limits {
-  /** At least 5 MiB. */
+  /** The size of each part, at least 5 MiB. */
   readonly partBytes: number
   readonly partsAtOnce: number
 }
 
-/** 20 MiB of memory, objects up to 52 GB. */
+/** These defaults use 20 MiB of memory, and allow objects of up to 52 GB. */
 export const usualLimits: S3Limits = { partBytes: 5 * 1024 * 1024, partsAtOnce: 4 }
 
-/** For messages. */
+/** Formats the store's location for messages. */
 export function whereOf({ bucket, prefix, endpoint }: S3Options): string {
   return `s3://${[bucket, prefix].filter(part => part !== '').join('/')}${endpoint === undefined ? '' : ` at ${endpoint}`}`
 }
@@ -54,7 +56,7 @@ export function clientFor(sdk: Sdk, options: S3Options, outbound: Outbound): S3C
   const { endpoint, credentials, profile, patience = usualPatience } = options
   const client = new sdk.S3Client({
     region: options.region,
-    // The SDK would warn of a key in the environment beside it, but that is for another store.
+    // Silence the SDK's warning about a key in the environment besides the profile: that key is for another store.
     ...(profile === undefined ? {} : { profile, logger: { debug() {}, info() {}, warn() {}, error() {} } }),
     ...(options.pathStyle === undefined ? {} : { forcePathStyle: options.pathStyle }),
     // Other servers answer 411 or 501 to the SDK's checksums. We rely on our own SHA-256.
@@ -97,7 +99,7 @@ function limitSilence({ config: { requestHandler } }: S3Client, patience: S3Pati
   const handle = requestHandler.handle.bind(requestHandler)
   requestHandler.handle = (request: { hostname: string; port?: number; method: string }, options?: object) =>
     sendUnlessSilent(`${request.hostname}:${request.port}`, patience, abortSignal =>
-      // An upload may take any time, as long as it moves.
+      // An upload may take any time, as long as data keeps flowing.
       handle(request, { ...options, abortSignal, ...(request.method === 'PUT' && { requestTimeout: 0 }) }),
     )
 }

@@ -5,12 +5,12 @@ import { connectOutbound, type Outbound } from '../clients/http/outbound.ts'
 import { destinationOf } from '../clients/http/proxy-variables.ts'
 import type { S3Options } from './s3-options.ts'
 
-/** The host name comes first, because some servers refuse the path. */
+/** True if the bucket must go into the path. The host name is preferred, because some servers reject the path style. */
 export async function usesPathStyle({ pathStyle, endpoint, bucket }: S3Options, outbound: Outbound): Promise<boolean> {
   const url = URL.parse(endpoint ?? '')
   if (pathStyle !== undefined || !url) return pathStyle ?? false
   const server = destinationOf(url)
-  // The SDK makes no host name of these either.
+  // The SDK also uses the path style for IP addresses and for bucket names that are not valid in a host name.
   if (isIP(server.host) || (server.isTls ? /[^a-z\d-]/ : /[^a-z\d.-]/).test(bucket)) return true
   const whyUnusable = async (host: string) => {
     const quiet = { ...outbound, warn() {} }

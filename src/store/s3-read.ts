@@ -8,7 +8,7 @@ import type { ByteRange } from './store.ts'
 type Open = (headers: { readonly Range?: string; readonly IfMatch?: string }) => Promise<GetObjectCommandOutput>
 type Told = <T>(work: () => Promise<T>) => Promise<T>
 
-/** Broken connections in a row without a single byte in between. */
+/** The number of consecutive broken connections to tolerate without receiving a byte. */
 const mostDrops = 3
 
 /** Opens the object at once, so that a missing one fails here and not while it is read. */
@@ -25,7 +25,7 @@ function rangeOf(from: number, to: number | undefined): string {
   return `bytes=${from}-${to === undefined ? '' : to - 1}`
 }
 
-/** 416: the range begins after the end of the object. We return nothing. */
+/** Status 416 means that the range begins after the end of the object. We then return an empty stream. */
 const isBehindTheEnd = (error: unknown): boolean => error instanceof Error && error.name === 'InvalidRange'
 
 async function* read(

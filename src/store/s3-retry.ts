@@ -7,16 +7,19 @@ import { Failed } from '../base/errors.ts'
 type RetryStrategy = Extract<NonNullable<S3ClientConfig['retryStrategy']>, { acquireInitialRetryToken: unknown }>
 type Token = Awaited<ReturnType<RetryStrategy['acquireInitialRetryToken']>>
 
-/** In milliseconds, except `attempts`. */
+/** The time limits and retry settings for S3 requests. */
 export interface S3Patience {
   readonly connectTimeoutMs: number
   /** The longest silence in either direction. */
   readonly idleTimeoutMs: number
-  /** Over all requests and retries. One more attempt may begin within it, and take twice `idleTimeoutMs`. */
+  /**
+   * The longest silence across all requests and retries. One more attempt may begin within it, and take twice
+   * `idleTimeoutMs`.
+   */
   readonly maxSilenceMs: number
-  /** From the first byte of a request to the first of its response. Uploads have no such limit. */
+  /** The time from the first byte of a request to the first byte of its response. Uploads have no such limit. */
   readonly answerTimeoutMs: number
-  /** Including the first one. */
+  /** The number of attempts, including the first. */
   readonly attempts: number
   readonly firstPause: number
   /** The first pause if the server says that it is busy. */
@@ -26,7 +29,7 @@ export interface S3Patience {
   readonly maxRetryAfterMs: number
 }
 
-/** Enough for a server that restarts: retries span up to 9 s, or up to 31 s if it is busy. */
+/** These defaults outlast a server restart: retries span up to 9 s, or up to 31 s if the server is busy. */
 export const usualPatience: S3Patience = {
   connectTimeoutMs: 10_000,
   idleTimeoutMs: 60_000,

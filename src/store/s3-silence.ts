@@ -6,7 +6,7 @@ import type { S3Patience } from './s3-retry.ts'
 
 type Limits = Pick<S3Patience, 'idleTimeoutMs' | 'maxSilenceMs'>
 
-/** The SDK does not retry it. */
+/** Thrown when a server has stopped answering. The SDK does not retry this error. */
 export class StoreSilentError extends Failed {
   override name = 'StoreSilentError'
 }
@@ -18,21 +18,21 @@ interface Silence {
   readonly pending: Set<{ readonly startedAt: number; shorten(): void }>
 }
 
-/** By host and port: a backup opens its store several times. */
+/** Keyed by host and port, and shared because a backup opens its store several times. */
 const silences = new Map<string, Silence>()
 
-/** Node sees a stalled write only at its second look. A request that is older has moved. */
+/** Node detects a stalled write only at its second idle check. A request older than that must have made progress. */
 const longestStallMs = (idleMs: number): number => 2.1 * idleMs
 
-/** The SDK also calls a reset a TimeoutError. */
+/** The SDK also names a connection reset TimeoutError, so those are excluded. */
 const isTimeout = (error: unknown): boolean =>
   hasCode(error, 'ETIMEDOUT') ||
   (error instanceof Error && error.name === 'TimeoutError' && !hasCode(error, 'ECONNRESET', 'EPIPE'))
 
 /**
- * Sends one attempt of a request. The server is given up when a retry times out and nothing was
- * answered for `maxSilenceMs`. For as long again, all requests then get a thirtieth of that time
- * and no retry: enough to clean up. Any answer ends this.
+ * Sends one attempt of a request. The server is given up on when a retry times out and nothing was answered for
+ * `maxSilenceMs`. For that long again, each request gets a thirtieth of that time and no retry, which is enough to
+ * clean up. Any response resets this.
  */
 export async function sendUnlessSilent<T>(
   server: string,

@@ -16,13 +16,15 @@ export interface Upload {
   readonly limits: S3Limits
 }
 
-/** S3 User Guide, "multipart upload limits". */
+/** The most parts that an upload may have (S3 User Guide, "multipart upload limits"). */
 const mostParts = 10_000
 
-/** The object appears when its last part has arrived. After an error all parts are removed. */
+/**
+ * Uploads a stream. The object appears only after its last part has arrived, and after an error all parts are removed.
+ */
 export async function upload(options: Upload, body: AsyncIterable<Uint8Array>): Promise<void> {
   const { sdk, client, to, creation, limits } = options
-  const sent: Buffer[] = [] // used again: what V8 has yet to collect would be several times as much
+  const sent: Buffer[] = [] // Reuse the buffers of sent parts: garbage awaiting collection would take several times as much memory.
   const parts = inPieces(body, limits.partBytes, () => sent.pop() ?? Buffer.allocUnsafeSlow(limits.partBytes))
   const first = await parts.next()
   const whole = first.done ? Buffer.alloc(0) : first.value
@@ -48,7 +50,10 @@ export async function upload(options: Upload, body: AsyncIterable<Uint8Array>): 
 /** Metadata that identifies our upload, in case the reply to its last request is lost. */
 const tokenName = 'dcosctl-upload'
 
-/** If a retry finds no upload, the first attempt may have worked: then the object itself tells. */
+/**
+ * Completes the upload. If a retry finds no upload, the first attempt may have worked, which the object's metadata
+ * shows.
+ */
 async function complete({ sdk, client, to }: Upload, UploadId: string, Parts: CompletedPart[], token: string) {
   try {
     await client.send(new sdk.CompleteMultipartUploadCommand({ ...to, UploadId, MultipartUpload: { Parts } }))
@@ -59,7 +64,7 @@ async function complete({ sdk, client, to }: Upload, UploadId: string, Parts: Co
   }
 }
 
-/** Waits for all requests even after a failure: only then is an abort final. */
+/** Waits for all requests even after a failure, because only then is an abort final. */
 async function sendParts(
   { sdk, client, to, creation, limits }: Upload,
   UploadId: string,
@@ -124,7 +129,7 @@ async function isGone(sdk: Sdk, client: S3Client, { Bucket, Key }: Upload['to'],
     const { Uploads } = await client.send(new sdk.ListMultipartUploadsCommand({ Bucket, Prefix: Key }))
     return !(Uploads ?? []).some(upload => upload.UploadId === UploadId)
   } catch {
-    return false // not known to be gone
+    return false // We can't confirm that the upload is gone.
   }
 }
 
@@ -134,7 +139,7 @@ export async function lastWritten(
   client: S3Client,
   to: Upload['to'],
   UploadId: string,
-  initiated: Date | undefined, // SeaweedFS leaves it out
+  initiated: Date | undefined, // SeaweedFS does not report this time.
 ): Promise<Date | undefined> {
   let last = initiated
   let after = 0
@@ -154,7 +159,7 @@ export async function lastWritten(
   } catch (error) {
     const { name, status } = facts(error)
     if (name === 'NoSuchUpload') return undefined
-    if (status === 403 || status === 501) return initiated // not allowed to us, or not known there
+    if (status === 403 || status === 501) return initiated // Listing parts is denied to us, or not supported by the server.
     throw error
   }
 }

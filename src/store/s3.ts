@@ -14,8 +14,8 @@ import { abort, lastWritten, upload } from './s3-upload.ts'
 import { checkKey, isArchiveClass, isArchived, type Store, StoreError } from './store.ts'
 
 /**
- * Sends no request yet. The SDK is loaded here, so that other commands start faster.
- * @param now sets the end of Object Lock's retention
+ * Creates the store without sending a request. The SDK is loaded only here, so that other commands start faster.
+ * @param now the clock from which Object Lock's retention is counted
  */
 export async function s3Store(options: S3Options, now: () => Date, outbound: Outbound = usualOutbound): Promise<Store> {
   const sdk = await import('./s3-sdk.ts')
@@ -31,7 +31,7 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
   const place = async (): Promise<S3Place> => {
     const accessKeyId = await client.config.credentials().then(
       ({ accessKeyId }) => accessKeyId,
-      () => undefined, // then the error that is being explained says so
+      () => undefined, // If there are no credentials, the error being explained already says so.
     )
     return {
       where,
@@ -169,7 +169,8 @@ export async function s3Store(options: S3Options, now: () => Date, outbound: Out
     },
     async check() {
       const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
-      // Like a real object, since policies demand its encryption (logstash-output-s3#146), but not locked.
+      // Write the probe like a real object, since policies may demand encryption (logstash-output-s3#146), but without
+      // a lock.
       const made = creation({ ...options, objectLock: undefined }, now())
       const probe = { ...at(key), ...made, Body: randomBytes(32) }
       await told("can't write", () => client.send(new sdk.PutObjectCommand(probe)))

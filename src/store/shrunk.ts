@@ -1,12 +1,12 @@
-// Tells from manifests whether much was lost between backups. Pure.
+// Detects from manifests whether much data was lost between backups. Pure.
 import type { Manifest } from './manifest.ts'
 
-/** The check, and its limit in percent. Our own. */
+/** The id of the check, and its default limit in percent, which is our own choice. */
 export const shrinking = { id: 'backup-shrunk', usual: 50 }
 
 export type Figure = 'znodes' | 'apps'
 
-/** How many znodes and apps are in it, as far as its manifest says. */
+/** Returns the numbers of znodes and apps in a backup, as far as its manifest records them. */
 export const figuresIn = ({ objects }: Manifest, bySnapshot = false): ReadonlyMap<Figure, number> =>
   new Map(
     objects.flatMap(({ content }): readonly (readonly [Figure, number])[] => {
@@ -24,15 +24,16 @@ export const isFarFewer = (now: number, had: number, limit = shrinking.usual): b
 
 export interface Loss {
   readonly figure: Figure
-  /** The last backup that had more. */
+  /** The name of the earlier backup that had the higher count. */
   readonly before: string
-  /** `3 apps, 12 in BEFORE` */
+  /** A description such as `3 apps, 12 in BEFORE`. */
   readonly says: string
 }
 
 /**
- * Compares each figure with the last backup that has it: the night before a loss is often an outage.
- * @param earlier newest first
+ * Compares each count with the last backup that has it, because the backup right before a loss often falls into an
+ * outage.
+ * @param earlier the earlier backups, newest first
  */
 export function findLosses(after: Manifest, earlier: readonly Manifest[], limit = shrinking.usual): readonly Loss[] {
   // Without a quorum no server counts the znodes, so only the snapshots can be compared.

@@ -6,13 +6,13 @@ import { collected } from './bytes.ts'
 import { type Manifest, manifestBytes, signatureName } from './manifest.ts'
 import { isNotFound, type Store } from './store.ts'
 
-/** For `ssh-keygen -Y verify -n`. */
+/** The signature namespace, as passed to `ssh-keygen -Y verify -n`. */
 const namespace = 'dcosctl-backup'
 
 /** Someone whose backups you trust. */
 export interface Signer {
   readonly name: string
-  /** In SSH wire format. */
+  /** The public key, in SSH wire format. */
   readonly publicKey: Buffer
 }
 
@@ -37,7 +37,7 @@ export function parseSigner(line: string): Signer {
 
 export const signature = (bytes: Uint8Array, key: PrivateSshKey): string => sshSignature(bytes, namespace, key)
 
-/** @param text the signature, if there is one */
+/** Checks a signature against the trusted keys. @param text the signature, if there is one */
 export function signedBy(bytes: Uint8Array, text: string | undefined, trusted: readonly Signer[]): Signed {
   if (text === undefined) return { by: 'nobody' }
   let publicKey: Buffer
@@ -54,7 +54,7 @@ export function signedBy(bytes: Uint8Array, text: string | undefined, trusted: r
 export const largestSignature = 8 * 1024
 
 /**
- * The signature covers the whole backup: the manifest contains the digest of every object.
+ * Checks a backup's signature. It covers the whole backup, because the manifest contains the digest of every object.
  * @throws StoreError
  */
 export async function whoSigned(
@@ -74,7 +74,7 @@ export async function whoSigned(
   }
 }
 
-/** For the middle of a sentence. */
+/** Describes the signature as a phrase to embed in a sentence. */
 export function saySigned(signed: Signed): string {
   switch (signed.by) {
     case 'trusted':

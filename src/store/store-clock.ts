@@ -3,7 +3,10 @@ import { randomBytes } from 'node:crypto'
 import { gathered, once } from './bytes.ts'
 import { type Store, StoreError } from './store.ts'
 
-/** Undefined if the store fails, or is read-only. A local directory tells the time of this host. */
+/**
+ * Returns the store's time, or undefined if the store fails or is read-only. A local directory reports this host's
+ * time.
+ */
 export async function readStoreClock(store: Store): Promise<Date | undefined> {
   const key = `dcosctl-check-${randomBytes(6).toString('hex')}`
   try {

@@ -7,7 +7,7 @@ export interface Stored {
   readonly sha256: string
 }
 
-/** From byte `from` up to, but not including, `to` or the end. */
+/** A range from byte `from` up to, but not including, `to` or the end of the object. */
 export interface ByteRange {
   readonly from: number
   readonly to?: number
@@ -17,29 +17,35 @@ export interface Listed {
   readonly key: string
   readonly bytes: number
   readonly modified: Date
-  /** In a storage class from which it must be retrieved before it can be read. That may have been done. */
+  /**
+   * True if the object is in a storage class that requires retrieval before reading. It may already have been
+   * retrieved.
+   */
   readonly isInArchive?: true
 }
 
 export const isArchiveClass = (name: string | undefined): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
 
-/** `held`: until a legal hold is lifted. `unknown`: we may not ask. Undefined: not protected, or not there. */
+/**
+ * The date until which an object is locked. `held`: until a legal hold is lifted. `unknown`: we are not allowed to ask.
+ * Undefined: the object is not locked, or does not exist.
+ */
 export type KeptUntil = Date | 'held' | 'unknown' | undefined
 
 interface OldVersions {
-  /** Whatever is deleted from now on stays as an old version. */
+  /** True if everything deleted from now on stays as an old version. */
   readonly isCertain: boolean
-  /** Only what was written before the suspension does. */
+  /** True if versioning is suspended, so that only objects written before the suspension stay. */
   readonly isSuspended?: true
   readonly says: string
 }
 
-/** Left by a killed put. `list` and `get` don't see it, but it takes up space. */
+/** A partial upload left by a killed put. `list` and `get` don't see it, but it takes up space. */
 interface Unfinished {
   readonly key: string
-  /** The last write to it. */
+  /** The time of the last write to the upload. */
   readonly since: Date
-  /** Does nothing if it no longer exists. */
+  /** Removes the upload. Does nothing if it no longer exists. */
   discard(): Promise<void>
 }
 
@@ -50,47 +56,53 @@ interface Unfinished {
 export interface Store {
   readonly where: string
   /**
-   * Replaces `key` when the last byte is safe, never earlier. Uses a bounded amount of memory.
-   * After a network error the object may exist all the same, and is then complete.
+   * Writes an object, and replaces `key` only once the last byte is safely stored. Uses bounded memory. After a network
+   * error the object may exist anyway, and is then complete.
    */
   put(key: string, body: AsyncIterable<Uint8Array>): Promise<Stored>
   /** A missing object throws `not-found` here; a truncated body throws while it is read. */
   get(key: string, range?: ByteRange): Promise<AsyncIterable<Uint8Array>>
   /** All keys that begin with `prefix`, in the order of their UTF-8 bytes; SeaweedFS sorts folder by folder. */
   list(prefix: string): AsyncIterable<Listed>
-  /** In any order. A missing key is not an error. */
+  /** Deletes the keys, in any order. A missing key is not an error. */
   delete(keys: readonly string[]): Promise<void>
-  /** Of several racing writers exactly one gets `created`, unless `check` reports otherwise. */
+  /**
+   * Creates an object unless it exists. Among racing writers exactly one gets `created`, unless `check` reports
+   * otherwise.
+   */
   createExclusive(key: string, bytes: Uint8Array): Promise<'created' | 'exists'>
-  /** Until when the store protects the object (Object Lock). */
+  /** Returns until when the store protects the object from deletion (Object Lock). */
   keptUntil(key: string): Promise<KeptUntil>
-  /** What remains of removed objects, such as old versions; undefined if nothing. */
+  /** Describes what remains of deleted objects, such as old versions. Undefined if nothing does. */
   staysAfterRemoval(): Promise<OldVersions | undefined>
-  /** What killed puts left under `prefix`, if the store tells. Active ones look the same: use `since` to decide. */
+  /**
+   * Lists the partial uploads under `prefix`, if the store supports that. Active uploads look like abandoned ones, so
+   * use `since` to decide.
+   */
   unfinished(prefix: string): AsyncIterable<Unfinished>
   /**
    * Writes, reads and removes a small object. Throws if the store can't hold backups.
    * Returns a sentence for each guarantee of this interface that the store lacks.
    */
   check(): Promise<readonly string[]>
-  /** Throws if this host has none. Does not ask the server. */
+  /** Throws if this host has no credentials for the store. Does not contact the server. */
   requireCredentials?(): Promise<void>
 }
 
 export type StoreTrouble =
-  | 'not-found' // no such object
-  | 'no-such-place' // no such directory or bucket
-  | 'denied' // credentials or permissions
-  | 'archived' // it must be retrieved from Glacier first
+  | 'not-found' // The object does not exist.
+  | 'no-such-place' // The directory or bucket does not exist.
+  | 'denied' // The credentials or permissions are wrong.
+  | 'archived' // The object must be retrieved from Glacier first.
   | 'no-space'
   | 'unreachable'
-  | 'busy' // the server asks to slow down, and we did
-  | 'damaged' // what came back is not what was promised
-  | 'unsupported' // this server or file system lacks something we need
-  | 'bad-key' // the key itself can't be used
+  | 'busy' // The server still asks us to slow down after we did.
+  | 'damaged' // The data that came back differs from what was expected.
+  | 'unsupported' // The server or file system lacks a feature that we need.
+  | 'bad-key' // The key itself is not usable.
   | 'other'
 
-/** Says what happened, where, and what to do. */
+/** An error of a store. It says what happened, where, and what to do. */
 export class StoreError extends Failed {
   readonly trouble: StoreTrouble
   readonly remedy: string | undefined
@@ -113,7 +125,7 @@ export function isNotFound(error: unknown): error is StoreError {
 
 export const isArchived = (error: unknown): boolean => error instanceof StoreError && error.trouble === 'archived'
 
-/** Begins the names of unfinished files in a directory store, so no key may contain it. */
+/** The name prefix of unfinished files in a directory store. No key may contain it. */
 export const unfinishedMark = '.dcosctl-part-'
 
 /**

@@ -14,7 +14,10 @@ export interface VerificationOutcome {
 
 const rank = (level: VerifiedLevel): number => verifiedLevels.indexOf(level)
 
-/** Success includes all lower levels, and failure all higher ones. Others stay as they were. */
+/**
+ * Returns the updated record. A success also counts for all lower levels, and a failure for all higher ones. Other
+ * levels are unchanged.
+ */
 export function verifiedAfter(before: Verified | undefined, outcome: VerificationOutcome): Verified {
   const { backup, clusterId, at, reached, failed } = outcome
   const now = verifiedLevels.map((level): readonly [VerifiedLevel, string | undefined] => {
@@ -33,14 +36,19 @@ export function verifiedAfter(before: Verified | undefined, outcome: Verificatio
   }
 }
 
-/** Characters. The full text was shown when it happened. */
+/** The stored reason is cut to this length. The full text was shown when the failure happened. */
 const mostWhy = 2000
 
-/** Released versions refuse a record with a new field, so the names of the objects are kept in this text. */
+/**
+ * Encodes the damaged objects' names in the failure text, because released versions reject a record with a new field.
+ */
 export const formatFindings = (findings: readonly DamagedObject[]): string =>
   findings.map(({ object, fault, saw }) => `${object}: ${fault}: ${saw}`).join('; ')
 
-/** The objects of the manifest that such a text names. All of them, if it was cut or names nothing that is known. */
+/**
+ * Returns the manifest's objects that a failure text names. Returns all of them if the text was cut or names nothing
+ * known.
+ */
 export function failedObjects(why: string, { objects }: Manifest): readonly string[] {
   const all = objects.map(({ name }) => name)
   const isNamed = (name: string) => `; ${why}`.includes(`; ${name}: `)

@@ -1,4 +1,4 @@
-// Stores what `verify` found, in a file beside the backup, whose manifest never changes.
+// Stores the results of `verify` in a file next to the backup, because the manifest never changes.
 import { z } from 'zod'
 import type { PrivateSshKey } from '../formats/ssh-key.ts'
 import type { Cluster } from './backups.ts'
@@ -9,8 +9,8 @@ import { type Signed, type Signer, signature, signedBy } from './signed.ts'
 import { isArchived, isNotFound, type Store } from './store.ts'
 
 /**
- * From lowest to highest: read back; every object decoded; ZooKeeper replayed and compared with the
- * rest; restored on a scratch server.
+ * The verification levels, from lowest to highest: read back; every object decoded; ZooKeeper replayed and compared
+ * with the rest; restored on a scratch server.
  */
 export const verifiedLevels = ['stored', 'decoded', 'opened', 'drilled'] as const
 export type VerifiedLevel = (typeof verifiedLevels)[number]
@@ -27,12 +27,12 @@ const record = z.strictObject({
 })
 export type Verified = z.output<typeof record>
 
-/** Signed, since it decides what may be removed. To check it by hand: `jq 'del(.signature)'`. */
+/** The record is signed, because it decides what may be removed. To check it by hand: `jq 'del(.signature)'`. */
 const file = record.extend({ signature: z.string().exactOptional() })
 
 export type SeenRecord = Verified & { readonly signed: Signed }
 
-/** Bytes. The longest reason has 2000 characters. */
+/** This is ample: the longest reason has 2000 characters. */
 const largest = 16 * 1024
 
 /** @throws StoreError */
@@ -50,7 +50,10 @@ export async function recordVerified(
 
 const bytesOf = (value: object): Buffer => Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`)
 
-/** Undefined if it was never verified, or the record can't be read. @throws StoreError */
+/**
+ * Returns a backup's verification record, or undefined if it was never verified or the record can't be read.
+ * @throws StoreError
+ */
 export async function readVerified(
   store: Store,
   cluster: Cluster,

@@ -21,15 +21,15 @@ export interface DamagedObject {
 
 export interface Verification {
   readonly backup: string
-  /** Sorted by name. Empty if the backup is good. */
+  /** The damaged objects, sorted by name. Empty if the backup is good. */
   readonly findings: readonly DamagedObject[]
-  /** Missing if it could not be read; then nothing else was checked. */
+  /** The manifest. Undefined if it could not be read, in which case nothing else was checked. */
   readonly manifest?: Manifest
   readonly objects: number
   readonly bytes: number
 }
 
-/** Throws if it can't decode the object. It need not read to the end. */
+/** Decodes an object, and throws if that fails. It need not read to the end. */
 export type Decode = (object: BackupObject, plain: AsyncIterable<Uint8Array>) => Promise<void>
 
 interface Decoding {
@@ -93,7 +93,7 @@ export async function verifyBackup(
   return { backup, findings, manifest, objects: manifest.objects.length, bytes: total }
 }
 
-/** Those of these objects whose bytes have changed. @throws StoreError if the store fails */
+/** Returns those of the given objects whose bytes have changed. @throws StoreError if the store fails */
 export async function damagedAmong(
   store: Store,
   clusterName: string,
@@ -121,7 +121,7 @@ async function checkUnlisted(store: Store, folder: string, manifest: Manifest): 
 
 type Bytes = AsyncIterable<Uint8Array>
 
-/** `decode` returns why it can't be decoded. */
+/** Checks one object's size and digest. `decode` returns the reason if the object can't be decoded. */
 async function checkObject(
   store: Store,
   folder: string,
@@ -138,7 +138,7 @@ async function checkObject(
   const { stream, soFar } = measured(body)
   const rest = keptOpen(stream)
   const undecodable = await decode?.(rest)
-  for await (const _ of rest); // what decoding left unread counts as well
+  for await (const _ of rest); // Read whatever decoding left, because the digest covers it too.
   const seen = soFar()
   if (seen.bytes < bytes) return sized('truncated')
   if (seen.bytes > bytes) return sized('flipped')
@@ -154,7 +154,10 @@ async function checkObject(
   }
 }
 
-/** Returns why it can't be decoded. Throws if the store fails: the object may still be good. */
+/**
+ * Returns the reason why the object can't be decoded, if any. Throws if the store fails, since the object may still be
+ * good.
+ */
 async function decoded(
   stored: Bytes,
   object: BackupObject,
@@ -179,7 +182,7 @@ async function decoded(
   return `${seen.bytes} plain bytes with SHA-256 ${seen.sha256}, not ${object.plainBytes} with ${object.plainSha256}`
 }
 
-/** Stays open when its reader stops early, so that another reader can take the rest. */
+/** Wraps a stream so that it stays open when its reader stops early, and another reader can take the rest. */
 function keptOpen(stream: Bytes): Bytes {
   const iterator = stream[Symbol.asyncIterator]()
   return { [Symbol.asyncIterator]: () => ({ next: () => iterator.next() }) }

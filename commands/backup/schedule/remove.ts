@@ -1,4 +1,4 @@
-// `dcosctl backup schedule remove`: no more automatic backups on this host.
+// `dcosctl backup schedule remove`: removes the backup schedule from this host.
 import { BaseCommand } from '../../../src/cli/base-command.ts'
 import { runFlags } from '../../../src/cli/run-flags.ts'
 

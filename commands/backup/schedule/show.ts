@@ -1,4 +1,4 @@
-// `dcosctl backup schedule show`: whether automatic backups are installed, can run, and succeed.
+// `dcosctl backup schedule show`: shows whether automatic backups are installed, can run, and succeed.
 import { BaseCommand, exitList } from '../../../src/cli/base-command.ts'
 
 export default class BackupScheduleShow extends BaseCommand {

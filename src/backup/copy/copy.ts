@@ -1,4 +1,4 @@
-// Copies backups to the other stores: a new one, or all that they lack.
+// Copies backups between stores: either one new backup, or every backup that a store lacks.
 
 import { because, DcosctlError, remedyOf, wrongUsage } from '../../base/errors.ts'
 import { progressLine } from '../../base/text/progress-line.ts'
@@ -23,9 +23,9 @@ import { missingBackups, missingRestoreRecords } from './missing.ts'
 import { readWritten, updateWritten } from './written.ts'
 
 export interface CopyResult {
-  /** The name of a store. */
+  /** The name of the target store. */
   readonly to: string
-  /** Missing if that store can't be listed. */
+  /** The backup's name. Undefined if the target store can't be listed. */
   readonly backup?: string
   readonly status: 'planned' | 'copied' | 'failed'
   readonly why?: string
@@ -37,7 +37,7 @@ type SourcedResult = CopyResult & { readonly from: string }
 const withSource = (from: string, results: readonly CopyResult[]): readonly SourcedResult[] =>
   results.map(result => ({ from, ...result }))
 
-/** From the store of `world` to the others. */
+/** Copies a new backup from the context's store to the other stores. */
 export async function copyNewBackup(
   world: World,
   manifest: Manifest,
@@ -47,7 +47,7 @@ export async function copyNewBackup(
   const results: CopyResult[] = []
   for (const to of targets.filter(name => name !== from)) {
     const copied = await copyInTurn(world, from, to, [manifest])
-    // The copy is good without the record.
+    // Ignore a failure to record the write: the copy is still good.
     if (!hasFailed(copied)) await recordWritten(inStore(world, to), manifest.backup).catch(() => undefined)
     results.push(...copied)
   }
@@ -57,9 +57,10 @@ export async function copyNewBackup(
 const hasFailed = (results: readonly CopyResult[]): boolean => results.some(({ status }) => status === 'failed')
 
 /**
- * Gives the main store the backups that were taken while it was down. Older gaps stay: a lifecycle rule may have made
- * them. So does a store that has lost backups: filling an empty mount point would hide that.
- * @param newBackup has just been written to it
+ * Copies to the main store the backups that were taken while it was down. Older gaps are not filled, because a
+ * lifecycle rule may have made them. A store that has lost backups is not filled either, because filling an empty mount
+ * point would hide the loss.
+ * @param newBackup the backup that was just written to the main store
  * @throws StoreError if the main store fails
  */
 export async function catchUpMain(
@@ -78,7 +79,7 @@ export async function catchUpMain(
     !(await wasRemoved(store, world.file.cluster.name, one.backup))
   let hasSeenAll = sources.length === copyNames(world).length
   for (const from of sources) {
-    // The copy to that store reports why it fails.
+    // Ignore the error here: the later copy to that store reports it.
     const source = await backupsInStore(world, from).catch(() => undefined)
     if (source) results.push(...withSource(from, await fill(world, source, mainStore, { from, plan }, isWanted)))
     else hasSeenAll = false
@@ -89,13 +90,16 @@ export async function catchUpMain(
 }
 
 interface CopyFlags {
-  /** Without it, the main store first gets what it missed, and is then the source. */
+  /** The source store. By default, the main store first receives the backups it missed, and is then the source. */
   readonly from?: string | undefined
   readonly plan: boolean
   readonly quiet: boolean
 }
 
-/** Answers `backup copy`. @throws DcosctlError USAGE; StoreError if the source can't be listed */
+/**
+ * Runs `backup copy`.
+ * @throws DcosctlError USAGE; StoreError if the source can't be listed
+ */
 export async function copyMissing(
   world: World,
   flags: CopyFlags,
@@ -139,15 +143,15 @@ export async function copyMissing(
   return { text: quiet ? '' : lines.join('\n'), json: { from, backups: results }, ending }
 }
 
-/** @throws StoreError */
+/** Lists the backups in the named store. @throws StoreError */
 export const backupsInStore = async (world: World, name: string | undefined): Promise<Backups> =>
   (await catalogOf(inStore(world, name))).all()
 
-/** Undefined if all backups are kept. */
+/** Returns the retention rules, or undefined if all backups are kept. */
 export const rulesForCopies = (world: World): PruneRules | undefined =>
   world.file.retention && pruneRulesOf(world, world.file.retention)
 
-/** Why, by name. */
+/** Maps the name of each unusable backup to the reason. */
 const problemsIn = ({ assessed, damaged }: Backups): ReadonlyMap<string, string> =>
   new Map([
     ...damaged.map(({ backup }) => [backup, 'damaged'] as const),
@@ -165,7 +169,7 @@ async function fill(
   const missing: AssessedBackup[] = []
   for (const one of missingBackups(source, target, rulesForCopies(world), new Date()))
     if (await isWanted(one)) missing.push(one)
-  // Only a person may remove what can't be verified.
+  // Never overwrite a backup that can't be verified: only the operator may remove it.
   const inTheWay = problemsIn(target)
   const blocked = missing
     .filter(({ backup }) => inTheWay.has(backup))
@@ -180,7 +184,7 @@ async function fill(
     )
   const free = missing.filter(({ backup }) => !inTheWay.has(backup))
   if (plan) return [...blocked, ...free.map(({ backup }): CopyResult => ({ to, backup, status: 'planned' }))]
-  // Before the backups: a prune beside us would delete one that arrives without its record.
+  // Copy the restore records first: a concurrent prune would delete a backup that arrives without its record.
   const store = await inStore(world, to).store()
   for (const { backup, restored } of [...missingRestoreRecords(source, target), ...free])
     if (restored) await copyRestored(store, world.file.cluster.name, backup, restored)
@@ -195,7 +199,7 @@ async function fill(
   ]
 }
 
-/** Goes on after a backup that is damaged, but not after a store that fails. */
+/** Copies the backups one by one. Continues after a damaged backup, but stops if a store fails. */
 async function copyInTurn(
   world: World,
   from: string,
@@ -217,7 +221,7 @@ async function copyInTurn(
       const look = isOfThisBackup ? adviceFor(from, `see what is wrong:  dcosctl backup verify ${backup}`) : undefined
       results.push({ ...failedCopy(to, error, look), backup })
       if (!isOfThisBackup) break
-      // The failure is reported, whether or not it can be recorded.
+      // Ignore a failure to record the damage: the failed copy is reported anyway.
       await inStore(world, from)
         .store()
         .then(store => recordDamage(world, store, backup))

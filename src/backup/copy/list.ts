@@ -1,4 +1,4 @@
-// Answers `backup list`: the backups of one store, and how the other stores differ.
+// Implements `backup list`: shows the backups of one store, and how the other stores differ.
 
 import { because } from '../../base/errors.ts'
 import { mapParallel } from '../../base/parallel.ts'
@@ -23,12 +23,16 @@ type CopyState =
       readonly backups: number
       readonly missing: readonly string[]
       readonly onlyThere: readonly string[]
-      /** Those of them that somebody has removed from the main store. */
+      /** The backups in `onlyThere` that were deliberately removed from the main store. */
       readonly removed: readonly string[]
     }
   | { readonly name: string; readonly unknown: string }
 
-/** @param only asks no other store. @throws StoreError, DcosctlError */
+/**
+ * Builds the output of `backup list`.
+ * @param only the name of a store; if given, no other store is queried
+ * @throws StoreError, DcosctlError
+ */
 export async function backupList(world: World, only: string | undefined) {
   const store = await inStore(world, only).store()
   const [listed, running, ...others] = await Promise.all([

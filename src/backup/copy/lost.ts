@@ -1,4 +1,4 @@
-// Notices that a store has lost the newest backup that this host wrote, as an unmounted share has.
+// Detects that a store has lost the newest backup that this host wrote, for example because a share is not mounted.
 import { because } from '../../base/errors.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { Does } from '../../cluster/context/does.ts'
@@ -23,11 +23,15 @@ import { findWrittenByRelease, readWritten, updateWritten } from './written.ts'
 
 export interface LostBackup {
   readonly backup: string
-  /** The store is back, and this one was written while it was away. */
+  /** True if the store is available again, and the backup was written while it was unavailable. */
   readonly isHidden: boolean
 }
 
-/** @param newBackup has just been written, and explains nothing. @throws StoreError */
+/**
+ * Returns the backup that this host wrote to the store and that is no longer there, if any.
+ * @param newBackup a backup that was just written, and so does not count as a newer one
+ * @throws StoreError
+ */
 export async function findLostBackup(world: WithStore, newBackup?: string): Promise<LostBackup | undefined> {
   const [store, { cluster }] = [await world.store(), world.file]
   const has = (backup: string) => hasObject(store, backupFolder(cluster, backup) + manifestName)
@@ -42,12 +46,17 @@ export async function findLostBackup(world: WithStore, newBackup?: string): Prom
     return isStillLost ? { backup: earlier, isHidden: false } : undefined
   }
   const other = await findNewest(await catalogOf(world), newBackup)
-  // Prune deletes a backup only if there is a newer one. Released versions also left no record of a removal.
+  // A newer backup explains the gap, because prune deletes a backup only if there is a newer one. Released versions
+  // also left no record of a removal.
   if (other && (!written || oldestFirst(other, datedByName(newest)) > 0)) return undefined
   return { backup: newest, isHidden: isEarlierBack }
 }
 
-/** A loss is kept in the record: the new backup would hide it. @throws StoreError, or if the disk fails */
+/**
+ * Records on this host that the backup was written. An earlier loss stays in the record, because the new backup would
+ * hide it.
+ * @throws StoreError, or if the disk fails
+ */
 export async function recordWritten(world: WithStore, backup: string): Promise<void> {
   if (world.stateFolder === undefined) return
   const { where } = await world.store()
@@ -56,7 +65,7 @@ export async function recordWritten(world: WithStore, backup: string): Promise<v
   await updateWritten(world, ({ stores }) => ({ stores: { ...stores, [where]: entry } }))
 }
 
-/** For the backups of all runs, those of upgrades included. */
+/** Wraps the `take-backup` handler so that every run, including an upgrade, records the backup it wrote. */
 export const recordingWritten = (takeBackup: Does<'take-backup'>): Does<'take-backup'> => ({
   ...takeBackup,
   async perform(action, world, context) {
@@ -66,7 +75,7 @@ export const recordingWritten = (takeBackup: Does<'take-backup'>): Does<'take-ba
   },
 })
 
-/** After a person has filled the store again. */
+/** Clears the record of a lost backup, after the operator has refilled the store. */
 export async function forgetLoss(world: WithStore): Promise<void> {
   if (!(await findLostBackup(world))) return
   const { where } = await world.store()
@@ -79,7 +88,10 @@ export interface StoreProblem {
   readonly next: readonly string[]
 }
 
-/** @param isBeingFilled then only the advice about the cause is left */
+/**
+ * Describes a lost backup and suggests what to do.
+ * @param isBeingFilled if true, only the suggestions about the cause are included
+ */
 export async function describeLoss(
   world: WithStore,
   { backup, isHidden }: LostBackup,
@@ -116,7 +128,7 @@ interface FoundLoss extends LostBackup {
   readonly store: string
 }
 
-/** Lists no store that has lost nothing. One that does not answer is left out. */
+/** Returns the lost backup of each store that has one. Stores that don't answer are skipped. */
 export async function findLostBackups(world: WithStore, names = storeNames(world)): Promise<readonly FoundLoss[]> {
   const found = names.map(async store => {
     const loss = await withStoreTimeLimit(findLostBackup(inStore(world, store))).catch(() => undefined)

@@ -4,14 +4,18 @@ import type { AssessedBackup, Backups } from '../../store/catalog.ts'
 import { oldestFirst } from '../../store/order.ts'
 import { decideRetention, type PruneRules } from '../prune/decide.ts'
 
-/** Newest first. Without backups that are not good or archived, and those that the next prune would delete there. */
+/**
+ * Returns the backups that `from` has and `to` lacks, newest first. Skips backups that have a problem, are archived, or
+ * would be deleted by the next prune of `to`.
+ */
 export function missingBackups(
   from: Backups,
   to: Backups,
   rules: PruneRules | undefined,
   now: Date,
 ): readonly AssessedBackup[] {
-  // One that is only wrongly dated there has the same bytes: nobody should remove it to make room for them.
+  // A backup that is only wrongly dated in the target has the same bytes, so it counts as present: nobody should remove
+  // it to copy it again.
   const intact = to.assessed.filter(({ problem }) => !problem || problem.kind === 'dated-in-future')
   const present = new Set([...intact, ...to.archived].map(one => one.backup))
   const missing = from.assessed.filter(one => !one.problem && !present.has(one.backup) && !one.hasArchivedObjects)
@@ -25,7 +29,7 @@ export function missingBackups(
     .toReversed()
 }
 
-/** The backups in both stores that a restore has read, if `to` does not know that. */
+/** Returns the backups in both stores that were used for a restore which `to` has no record of. */
 export function missingRestoreRecords(
   from: Backups,
   to: Backups,

@@ -9,10 +9,15 @@ import { recordRemoval, wasRemoved } from '../../store/removed.ts'
 import { planRemove } from '../prune/plan-remove.ts'
 import { findLostBackup } from './lost.ts'
 
-/** No manifest has it: if the store comes back meanwhile, the step refuses to delete the backup. */
+/**
+ * A digest that matches no manifest, so the step refuses to delete the backup if the store comes back in the meantime.
+ */
 const noDigest = '0'.repeat(64)
 
-/** @throws as `planRemove` */
+/**
+ * Plans to remove a backup or, if the store has lost it, to stop reporting it as lost.
+ * @throws the same errors as `planRemove`
+ */
 export async function planRemoveOrForget(world: World, backup: string, reason: string): ReturnType<typeof planRemove> {
   if ((await findLostBackup(world))?.backup !== backup) return planRemove(world, backup, reason)
   const { where: store } = await world.store()
@@ -35,7 +40,7 @@ export const recordingRemoval = (remove: Does<'remove-named-backup'>): Does<'rem
 
   async perform(action, world, context) {
     const result = await remove.perform(action, world, context)
-    // A key that may only delete must still do so.
+    // Ignore a failure to write the record: credentials that may only delete must still work.
     await recordRemoval(await plannedStore(world, action.store), world.file.cluster.name, action.backup).catch(error =>
       context.say(`the removal is not recorded, so a host may miss the backup: ${because(error)}`),
     )

@@ -1,4 +1,4 @@
-// Looks at every store: whether it answers, its newest good backup, and what it lacks or has lost.
+// Checks every store: whether it answers, its newest good backup, and which backups it lacks or has lost.
 import { because, remedyOf } from '../../base/errors.ts'
 import { mainStore } from '../../cluster/config/schema.ts'
 import { adviceFor, inStore, storeNames, withStoreTimeLimit } from '../../cluster/context/stores.ts'
@@ -10,10 +10,10 @@ import { oldestFirst } from '../../store/order.ts'
 import { wasRemoved } from '../../store/removed.ts'
 import { describeLoss, findLostBackup, type StoreProblem } from './lost.ts'
 
-/** As `status --json` prints it. */
+/** The state of one store, in the form that `status --json` prints. */
 export interface StoreState {
   readonly name: string
-  /** Its newest good backup. Missing if the store can't be read. */
+  /** The store's newest good backup. Undefined if the store can't be read. */
   readonly newest?: { readonly backup: string; readonly finished: string } | null
   /** Set on a store other than the main one if `latest` names its newest backup. */
   readonly hasLatest?: true
@@ -21,16 +21,19 @@ export interface StoreState {
 }
 
 export interface StoresSeen {
-  /** The main store first. */
+  /** The state of each store, starting with the main store. */
   readonly states: readonly StoreState[]
-  /** The newest good backup of all stores, and where it is. Without one, what the main store has, or why that is unknown. */
+  /**
+   * The newest good backup across all stores, and its store. If there is none, the result for the main store, or the
+   * reason why it can't be read.
+   */
   readonly best: (NewestGood & { readonly name: string; readonly where: string }) | { readonly unknown: string }
 }
 
 type Answered = NewestGood & { readonly name: string; readonly where: string; readonly loss: StoreProblem | undefined }
 type Look = Answered | { readonly name: string; readonly error: unknown }
 
-/** A store that fails is part of the answer. */
+/** Queries all stores. A store that fails is reported in the result instead of throwing. */
 export async function lookAtStores(world: WithStore): Promise<StoresSeen> {
   const look = (name: string): Promise<Look> =>
     withStoreTimeLimit(lookAt(inStore(world, name), name)).catch((error: unknown) => ({ name, error }))
@@ -45,7 +48,7 @@ export async function lookAtStores(world: WithStore): Promise<StoresSeen> {
   }
 }
 
-/** None if the cluster file has no store. */
+/** Returns the state of each store, or an empty list if the cluster file has no store. */
 export const storeStates = async (world: WithStore): Promise<readonly StoreState[]> =>
   world.file.store ? (await lookAtStores(world)).states : []
 

@@ -11,25 +11,28 @@ const backupName = z.string().refine(isBackupId)
 
 const ofStore = z.object({
   newest: backupName,
-  /** An earlier one that the store had lost when `newest` was written. */
+  /** An earlier backup that the store had already lost when `newest` was written. */
   lost: backupName.optional(),
 })
 
-// A file of its own: released versions refuse a last-backup.json that has more fields.
+// This record has its own file, because released versions reject a last-backup.json with extra fields.
 const record = z.object({
   format: z.literal('dcosctl-written-backups'),
   version: z.literal(1),
   clusterId: z.string(),
-  /** By `Store.where`, since names can be swapped in the cluster file. */
+  /** Keyed by `Store.where`, because store names can be swapped in the cluster file. */
   stores: z.record(z.string(), ofStore),
-  /** Backups that went to another store, and that the main store is still to get. */
+  /** Backups that were written to another store and still need to be copied to the main store. */
   awaited: z.array(backupName),
 })
 type Written = z.output<typeof record>
 
 const fileName = 'written-backups.json'
 
-/** A record that is damaged, or of another cluster, is an empty one. @throws if the disk fails */
+/**
+ * Reads the record of written backups. Returns an empty record if it is damaged or belongs to another cluster.
+ * @throws if the disk fails
+ */
 export async function readWritten(world: WithStore): Promise<Written> {
   const clusterId = world.file.cluster.id
   const seen = record.safeParse(await readStateFile(world, fileName)).data
@@ -47,13 +50,19 @@ export async function updateWritten(world: WithStore, change: (before: Written) 
 
 const maxAwaited = 1000
 
-/** Never fails: without the record, the main store still gets what is newer than its own backups. */
+/**
+ * Records that the backup still needs to be copied to the main store. Never fails: without the record, the main store
+ * still receives all backups newer than its own.
+ */
 export const recordAwaited = (world: WithStore, backup: string): Promise<void> =>
   updateWritten(world, ({ awaited }) => ({ awaited: [...awaited, backup].slice(-maxAwaited) })).catch(() => {})
 
 const releasedRecord = z.object({ clusterId: z.string(), lastSuccess: z.object({ backup: backupName }) })
 
-/** The last backup of a version that kept no such record, if its journal says that it went to this store. */
+/**
+ * Returns the last backup of an older dcosctl version that kept no written-backups.json, if its journal shows that it
+ * went to this store.
+ */
 export async function findWrittenByRelease(world: WithStore, where: string): Promise<string | undefined> {
   const last = releasedRecord.safeParse(await readStateFile(world, 'last-backup.json')).data
   if (last?.clusterId !== world.file.cluster.id || world.stateFolder === undefined) return undefined

@@ -16,17 +16,17 @@ import type { BackupObject } from '../../store/manifest.ts'
 import { StoreError } from '../../store/store.ts'
 import { sourceOf } from '../objects/sources.ts'
 
-/** Files that are written to can move away while they are copied. Each extra source adds a try. */
+/** Files in use can be moved or deleted during the copy, so retry. Each extra source adds one attempt. */
 const tries = 3
 
-/** After a program hung on one node, the next node is tried only this soon after the start. */
+/** If a program hangs on one node, the next node is tried only within this time after the copy started. */
 const retryHungWithinMs = 100_000
 
 /**
- * Takes turns between the sources, so that one that restarts gets another chance. If a master stays
- * unreachable, its files are left out: the rest is worth having without them. With `mayLack`, so
- * is everything else that fails, except ZooKeeper and the replicated logs.
- * @throws the error of the last try
+ * Copies one object into the backup. Retries rotate through the sources, so a source that restarts gets another chance.
+ * If a master stays unreachable, its files are left out, because the rest is still useful. With `mayLack`, any other
+ * object that fails is left out too, except ZooKeeper and the replicated logs.
+ * @throws the error of the last attempt
  */
 export async function copyObject(
   world: World,
@@ -71,7 +71,7 @@ export async function copyObject(
   }
 }
 
-/** @throws the error if the backup can't do without this object */
+/** Returns the entry that marks the object as absent. @throws the error if the backup can't do without this object */
 function leftOut({ what, name, from }: PlannedObject, error: unknown, mayLack: boolean): Absent {
   if (what === 'node-files' && (mayLack || isOutage(error))) return { what: `files of ${from}`, why: because(error) }
   if (mayLack && objectKinds.some(({ kind, place }) => kind === what && place))

@@ -1,11 +1,11 @@
-// What a backup has recorded about ZooKeeper members that had different data.
+// Reads from a manifest whether ZooKeeper members had different data during the backup.
 import { hasKind, type Manifest } from '../../store/manifest.ts'
 import { lacksMajority } from '../../store/restorable.ts'
 
 export interface Disagreement {
   /** Whether the backup has the data of a majority. */
   readonly hasMajority: boolean
-  /** Those that differ from the majority. */
+  /** The members whose data differs from the majority's. */
   readonly oddMembers: readonly string[]
 }
 

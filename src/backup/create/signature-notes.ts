@@ -1,4 +1,4 @@
-// Tells you about the key that signs your backups: when it is new or unusable.
+// Notifies the operator when the key that signs backups is new or unusable.
 
 import type { World } from '../../cluster/context/world.ts'
 import { fingerprint, publicKeyText } from '../../formats/ssh-key.ts'
@@ -10,7 +10,7 @@ export async function withSignatureNote(world: World, plan: DcosPlan): Promise<D
   return note === undefined ? plan : { ...plan, notes: [...plan.notes, note] }
 }
 
-/** Undefined if there is nothing to say. */
+/** Returns the plan's note about the signing key, or undefined if none is needed. */
 async function signatureNote({ signing, file }: World): Promise<string | undefined> {
   const own = await signing.ownKey()
   if (own.is === 'unusable') return notSigned(own)
@@ -23,12 +23,13 @@ async function signatureNote({ signing, file }: World): Promise<string | undefin
 const notSigned = ({ path, why }: { readonly path: string; readonly why: string }): string =>
   `The backup will not be signed: ${path}: ${why}. To restore it, you will have to accept that.`
 
-/** In the format of an `allowed_signers` file. */
+/** Formats a key as a line of an `allowed_signers` file. */
 const signerLine = (owner: string, publicKey: Buffer): string => `${owner} ${publicKeyText(publicKey)}`
 
 /**
- * Makes the key if there is none, and tells you its fingerprint, which you need to keep.
- * @param isQuiet says only what is wrong: a new key is no reason for a mail at night, and the run's notes name it
+ * Creates the signing key if there is none, and prints its fingerprint for the operator to keep.
+ * @param isQuiet prints only problems: a new key should not trigger a mail from a nightly job, and the run's notes name
+ * it
  */
 export async function prepareSignature(
   { signing }: World,

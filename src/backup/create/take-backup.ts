@@ -26,8 +26,8 @@ export const takeBackup: Does<'take-backup'> = {
     const seen = await readManifest(store, name, run)
     if (!('manifest' in seen))
       return seen.missing ? 'absent' : { unclear: `there is a manifest for ${run}, but ${seen.problem}` }
-    // Somebody who can only write to the store must not make us believe that there is a backup.
-    // Without a usable key, ours isn't signed either.
+    // Check the signature, so that write access to the store is not enough to fake a backup. Without a usable key, our
+    // own backup is unsigned too.
     const signed = await whoSigned(store, name, seen.manifest, await world.signing.trusted())
     if (signed.by === 'trusted' || (await world.signing.ownKey()).is === 'unusable') return 'in-place'
     return { unclear: `there is a backup ${run} in ${store.where}, but it is ${saySigned(signed)}` }

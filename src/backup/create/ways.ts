@@ -1,4 +1,4 @@
-// Chooses how to back up: running, with one service stopped, or without a quorum.
+// Chooses the backup method: while everything runs, with one service stopped, or without a quorum.
 
 import { type BackupOptions, backup, backupOfEnsemble, type RunningOptions } from '../../../runbooks/backup.ts'
 import { backupAtRest } from '../../../runbooks/backup-at-rest.ts'
@@ -29,16 +29,19 @@ import type { Acceptance, TimeLimit } from '../../plan/types.ts'
 
 export interface WayFlags {
   readonly way?: string | undefined
-  /** `no-majority-lock`, `single-master-outage`. */
+  /** The risks that the operator accepts: `no-majority-lock`, `single-master-outage`. */
   readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
   readonly quiet?: boolean | undefined
 }
 
-/** An election takes a few, and a starting server up to twenty (initLimit). */
+/** An election takes a few seconds, and a starting server up to twenty (initLimit). */
 const quorumTimeoutSeconds = 30
 
-/** @throws DcosctlError REFUSED if it can't be done that way, or you must accept a risk first */
+/**
+ * Plans a backup with the method that the flags and the state of the cluster call for.
+ * @throws DcosctlError REFUSED if that method is not possible, or a risk must be accepted first
+ */
 export async function planOfWay(
   world: World,
   options: BackupOptions,
@@ -62,7 +65,7 @@ export async function planOfWay(
     const facts = await surveyWhenHealthy(world, patience.cluster.within, waiting)
     const compared = await compareMemberCounts(world, masterNames(world))
     if (!disagree(compared)) return backupStopped(facts, { ...options, patience, accepted })
-    // While a member of the majority is stopped, an odd one could come to lead.
+    // Stop nothing: while a member of the majority is down, a member with different data could become the leader.
     const plan = backup(facts, { ...options, way: 'files', compared }, patience.cluster)
     return { ...plan, notes: [...plan.notes, 'No master is stopped while they disagree, in spite of --way stopped.'] }
   }
@@ -81,7 +84,7 @@ export async function planOfWay(
       answer => 'got' in answer,
       (_, left) => waiting('a Mesos leader and a Marathon leader', left),
     )
-    // A master that hangs may use up the wait with one try. The next try leaves it out.
+    // A hung master can use up the whole wait in one attempt, so try once more: the next attempt skips it.
     const last = 'got' in seen ? seen : await ask()
     return 'got' in last ? last.got : withoutLeaders(world, { ...options, way }, patience.cluster, last.trouble)
   }
@@ -96,7 +99,7 @@ async function planAtRest(
   by: string,
   quorum: NoQuorum,
 ): Promise<DcosPlan> {
-  // Masters that are off explain themselves; what refuses us does not.
+  // A master that is down explains the missing answer. Any other error, such as a refusal, leaves the quorum unknown.
   if (quorum !== 'none' && !quorum.unknown.every(isOutage)) throw cannotTell(quorum)
   const members = await membersAtRest(world)
   if (!members.some(isReadable)) {
@@ -136,12 +139,15 @@ const compareAvailable = (world: World, unavailable: readonly UnavailableMaster[
     masterNames(world).filter(name => !unavailable.some(other => other.name === name && !other.serves)),
   )
 
-/** Followers are enough for a backup. Their leader may be a master that can't be reached. */
+/** True if ZooKeeper may have a leader, possibly on an unreachable master. Followers are enough for a backup. */
 const zookeeperMayLead = (masters: readonly MasterFacts[], unavailable: readonly UnavailableMaster[]): boolean =>
   masters.some(({ leads }) => leads.includes('zookeeper')) ||
   unavailable.some(({ serves, isReached }) => serves || !isReached)
 
-/** Without a Mesos or Marathon leader. @throws `trouble` if ZooKeeper has no leader either */
+/**
+ * Plans a backup of a cluster without a Mesos or Marathon leader.
+ * @throws `trouble` if ZooKeeper has no leader either
+ */
 async function withoutLeaders(
   world: World,
   options: RunningOptions,
@@ -163,7 +169,10 @@ const needsQuorum = (way: string, quorum: NoQuorum): DcosctlError =>
 
 type NoQuorum = Exclude<Quorum, 'serves'>
 
-/** A healthy cluster that can't be asked must not end up with a backup of its disks alone, without apps. */
+/**
+ * Refuses when the quorum is unknown: a healthy cluster that can't be queried must not get a backup of its disks alone,
+ * without apps.
+ */
 function cannotTell({ unknown }: Exclude<NoQuorum, 'none'>): DcosctlError {
   const why = [...new Set(unknown.map(because))].map(reason => reason.replace(/\.$/, ''))
   return refused(
@@ -182,7 +191,10 @@ function acceptOutage({ accept, reason }: WayFlags, by: string): Acceptance {
   )
 }
 
-/** A lock on the disks needs a majority of the masters. @throws DcosctlError REFUSED if these have a quorum, for all we know */
+/**
+ * A lock on the disks needs a majority of the masters. With fewer, the operator must accept a backup without a lock.
+ * @throws DcosctlError REFUSED if the masters may still have a quorum
+ */
 async function acceptMissingLock(
   world: World,
   { accept, reason }: WayFlags,

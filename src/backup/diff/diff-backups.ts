@@ -35,7 +35,10 @@ const live = 'live'
 const firstNames = 5
 const firstResources = 20
 
-/** @returns an error only for `--exit-code`, if there is a difference */
+/**
+ * Compares two backups, or a backup and the live cluster.
+ * @returns an error only if `--exit-code` is set and there is a difference
+ */
 export async function diffBackups(
   world: World,
   names: readonly [string, string],
@@ -58,7 +61,7 @@ export async function diffBackups(
   })
 }
 
-/** `world`: with the store that has it. */
+/** Resolves a backup name or `live`. The returned context uses the store that has the backup. */
 async function sourceNamed(
   opened: World,
   name: string,
@@ -70,7 +73,7 @@ async function sourceNamed(
   return { source: await backupSource(world, await world.store(), backup, flags.identity), world }
 }
 
-/** Bytes of ZooKeeper's files. Unknown for a live cluster. */
+/** Returns the total size of ZooKeeper's files. A live cluster counts as 0, because its size is unknown. */
 const roomFor = (sources: readonly DiffSource[]): number =>
   sources
     .flatMap(({ objects }) => objects)
@@ -89,7 +92,7 @@ async function openBoth(
   return [await openSnapshot(sources[0], places[0], say), await openSnapshot(sources[1], places[1], say)]
 }
 
-/** Nothing if one side has no files of ZooKeeper. */
+/** Yields the znodes that differ, or nothing if one side has no ZooKeeper files. */
 async function* znodeDifferences([before, after]: Sides, path: string | undefined): AsyncGenerator<ZnodeDifference> {
   if (!before.zookeeper || !after.zookeeper) return
   yield* diffStates(before.zookeeper.state, after.zookeeper.state, path === undefined ? undefined : isInSubtree(path))

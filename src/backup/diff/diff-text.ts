@@ -1,4 +1,4 @@
-// Describes the differences of two snapshots of a cluster.
+// Formats the differences between two snapshots of a cluster.
 
 import { oneLine } from '../../base/text/one-line.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
@@ -13,7 +13,7 @@ export interface DiffReport {
   readonly before: OpenedSnapshot
   readonly after: OpenedSnapshot
   readonly changes: readonly ResourceChange[]
-  /** False if you asked for only a part of ZooKeeper. */
+  /** False if only a ZooKeeper path is compared. */
   readonly hasResources: boolean
   readonly groups: readonly SubtreeChanges[]
   readonly separate: readonly SubtreeChanges[]
@@ -41,7 +41,7 @@ const changedResources = ({ changes, mostResources, before }: DiffReport): reado
     ? [`No difference in ${before.resources.map(({ kind }) => kind).join(', ')}.`]
     : resourceLines(changes, mostResources)
 
-/** At most so many of each kind. */
+/** Formats the changes, grouped by kind, and shows a limited number of each kind. */
 export function resourceLines(changes: readonly ResourceChange[], mostResources: number): readonly string[] {
   const kinds = [...new Set(changes.map(({ kind }) => kind))]
   return kinds.flatMap(kind => {

@@ -1,4 +1,5 @@
-// A backup may hold the damage already. Finds for each app, or for one path, the last backup that had it otherwise.
+// Finds, for each app or for one path, the last backup taken before it changed. The given backup may already contain
+// the damage.
 
 import { withScratchFolder } from '../../base/files/scratch-folder.ts'
 import { counted, listSome } from '../../base/text/list-some.ts'
@@ -15,12 +16,15 @@ import { backupSource } from './sources.ts'
 
 export type Searched = { readonly path: string } | { readonly group: string }
 
-/** It is only a hint, and a large ZooKeeper takes its time. No further backup is begun after these milliseconds. */
+/** No further backup is opened after this time. The result is only a hint, and a large ZooKeeper is slow to read. */
 const searchTimeoutMs = 15_000
 const looksBack = 31
 const mostShown = 5
 
-/** Empty if older backups are the same. One that can't be opened ends the search. */
+/**
+ * Lists the older backups that differ from this one, or returns '' if none does. The search ends at a backup that can't
+ * be opened.
+ */
 export async function sayEarlierStates(
   world: World,
   backup: string,
@@ -54,7 +58,7 @@ export async function sayEarlierStates(
     : ['This backup may hold the damage already. The last ones before a change:', ...lines].join('\n')
 }
 
-/** Newest first, and only those that somebody trusted has signed. */
+/** Yields the older backups that have a trusted signature, newest first. */
 async function* olderThan(world: World, backup: string): AsyncGenerator<string> {
   let count = 0
   let isOlder = false
@@ -65,7 +69,7 @@ async function* olderThan(world: World, backup: string): AsyncGenerator<string> 
   }
 }
 
-/** What was only added since is no damage. */
+/** Returns what was deleted or changed since the earlier backup. Additions don't count as damage. */
 async function differences(
   earlier: OpenedSnapshot,
   later: OpenedSnapshot,

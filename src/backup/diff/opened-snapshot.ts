@@ -1,4 +1,4 @@
-// Opens one side of a comparison: a backup, or the cluster as it is.
+// Opens one side of a comparison: a backup, or the live cluster.
 
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -15,14 +15,17 @@ import { parseJson } from '../objects/parse-json.ts'
 import { readFlags, readLogAgents, readMarathon, readMetronome, readRegistry, readVersions } from './read-resources.ts'
 import type { Resources } from './resources.ts'
 
-/** From a backup, or read from the cluster. */
+/** An object to compare, read from a backup or from the live cluster. */
 export interface SourceObject {
   readonly name: string
   readonly kind: string
   readonly plainBytes: number | undefined
-  /** Only in a live cluster: how many nodes have it. `open` avoids a ZooKeeper member whose files were of no use. */
+  /**
+   * The number of nodes that have the object; set only for a live cluster. `open` skips a ZooKeeper member whose files
+   * were unusable.
+   */
   readonly sources?: number
-  /** For a live cluster, call it after reading everything. */
+  /** Describes the object. For a live cluster, call this only after reading all the data. */
   content(): Content
   open(): Promise<AsyncIterable<Uint8Array>>
 }
@@ -32,7 +35,7 @@ export interface DiffSource {
   readonly name: string
   readonly says: string
   readonly objects: readonly SourceObject[]
-  /** By product, such as `DC/OS` or `Mesos`. */
+  /** Versions by product name, such as `DC/OS` or `Mesos`. */
   readonly versions: Readonly<Record<string, string | undefined>>
 }
 
@@ -50,7 +53,10 @@ export interface OpenedSnapshot {
   readonly resources: readonly Resources[]
 }
 
-/** @throws DcosctlError CHECK_FAILED if an object is damaged or proves no state; StoreError */
+/**
+ * Reads all objects of one side of a comparison.
+ * @throws DcosctlError CHECK_FAILED if an object is damaged or its state can't be verified; StoreError
+ */
 export async function openSnapshot(
   source: DiffSource,
   folder: string,
@@ -72,7 +78,7 @@ export async function openSnapshot(
   return { name, says, zookeeper, resources: [...readVersions({ ...versions, ZooKeeper }), ...resources] }
 }
 
-/** By kind of object. */
+/** The function that extracts resources from each kind of object. */
 const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise<readonly Resources[]>> = new Map([
   ['replicated-logs', async plain => readLogAgents(await decodeLogArchive(plain))],
   ['mesos-registry', async plain => readRegistry(await parseJson(plain))],
@@ -81,10 +87,10 @@ const readers: ReadonlyMap<string, (plain: AsyncIterable<Uint8Array>) => Promise
   ['metronome-jobs', async plain => readMetronome(await parseJson(plain))],
 ])
 
-/** Other objects are not read. */
+/** The kinds of objects that a comparison reads. */
 export const wantedKinds: readonly string[] = ['zookeeper-files', ...readers.keys()]
 
-/** Errors of the store, a disk or a node explain themselves. All others mean a damaged object. */
+/** Passes on errors from the store, a disk or a node unchanged. Any other error means that the object is damaged. */
 function damagedObject({ name }: DiffSource, object: SourceObject, error: unknown): unknown {
   const told = error instanceof StoreError || error instanceof DcosctlError || error instanceof NodeError
   if (told || (error instanceof Error && 'syscall' in error)) return error

@@ -1,4 +1,4 @@
-// Reads apps, agents, quotas and so on from answers of Mesos, Marathon and Metronome.
+// Extracts apps, agents, quotas and so on from responses of Mesos, Marathon and Metronome.
 
 import { z } from 'zod'
 import { appsAndPodsIn } from '../../clients/marathon/apps-in-groups.ts'
@@ -15,7 +15,7 @@ import type { Resources } from './resources.ts'
 
 const all = () => true
 
-/** All others may contain secrets: we show that they changed, but not their values. */
+/** The fields whose values may be printed. Other fields may contain secrets, so we show only that they changed. */
 const plainFields = new Set([
   'instances',
   'cpus',
@@ -27,7 +27,7 @@ const plainFields = new Set([
   'container.type',
 ])
 
-/** Takes an answer of `/v2/groups`. */
+/** Extracts apps and pods from a `/v2/groups` response. */
 export function readMarathon(body: unknown): readonly Resources[] {
   const held = appsAndPodsIn(group.parse(body))
   const resources = (kind: string, which: Kind): Resources => ({
@@ -40,7 +40,7 @@ export function readMarathon(body: unknown): readonly Resources[] {
   return [resources('Marathon apps', 'app'), resources('Marathon pods', 'pod')]
 }
 
-/** Takes an answer of Metronome's `/v1/jobs`. */
+/** Extracts jobs from a response of Metronome's `/v1/jobs`. */
 export const readMetronome = (body: unknown): readonly Resources[] => [
   {
     kind: 'Metronome jobs',
@@ -51,7 +51,7 @@ export const readMetronome = (body: unknown): readonly Resources[] => [
   },
 ]
 
-/** Takes an answer of the leading master's `/registrar(1)/registry`. */
+/** Extracts agents, quotas and so on from a response of the leading master's `/registrar(1)/registry`. */
 export function readRegistry(body: unknown): readonly Resources[] {
   const seen = registry.parse(body)
   const list = (kind: string, items: readonly (readonly [string, unknown])[]): Resources => ({
@@ -100,12 +100,12 @@ export function readLogAgents(verdicts: readonly LogVerdict[]): readonly Resourc
   return [{ kind: 'Agents in the replicated log', items, shown: all }]
 }
 
-/** These name the master itself, so they differ after a change of leader. */
+/** These flags identify the master itself, so they differ after a change of leader. */
 const flagsOfOneMaster = new Set(['advertise_ip', 'hostname', 'ip'])
 
 const secretFlags = /credential|secret|password|acls|key|auth/i
 
-/** Takes an answer of `/flags`. Never shows users and passwords in URLs. */
+/** Extracts Mesos flags from a `/flags` response. Masks users and passwords in URLs. */
 export function readFlags(body: unknown): readonly Resources[] {
   const { flags } = z.object({ flags: z.record(z.string(), z.string()) }).parse(body)
   const items = new Map(

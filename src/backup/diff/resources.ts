@@ -12,7 +12,7 @@ export interface Resources {
 }
 
 export interface FieldChange {
-  /** For example `container.docker.image`; empty for a value without fields. */
+  /** The path of the field, such as `container.docker.image`. Empty for a value without fields. */
   readonly field: string
   /** Absent if the values may be secret. */
   readonly before?: string
@@ -26,7 +26,7 @@ export interface ResourceChange {
   readonly fields: readonly FieldChange[]
 }
 
-/** Ignores kinds that only one side has. */
+/** Returns the added, removed and changed resources. Ignores kinds that only one side has. */
 export function diffResources(before: readonly Resources[], after: readonly Resources[]): readonly ResourceChange[] {
   return before.flatMap(old => {
     const now = after.find(({ kind }) => kind === old.kind)
@@ -34,7 +34,7 @@ export function diffResources(before: readonly Resources[], after: readonly Reso
   })
 }
 
-/** Kinds that only one side has. */
+/** Returns the kinds of resources that only one side has. */
 export function notCompared(before: readonly Resources[], after: readonly Resources[]): readonly string[] {
   const kinds = (side: readonly Resources[]) => side.map(({ kind }) => kind)
   const [olds, news] = [kinds(before), kinds(after)]

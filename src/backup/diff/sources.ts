@@ -1,4 +1,4 @@
-// Opens what `backup diff` compares: backups, or the cluster as it is.
+// Opens the inputs of `backup diff`: backups, or the live cluster.
 
 import { backupObjects, zookeeperObject } from '../../../runbooks/backup.ts'
 import { wrongUsage } from '../../base/errors.ts'
@@ -60,7 +60,10 @@ function versionsIn({ objects }: Manifest): DiffSource['versions'] {
   return { Mesos: of('mesos-state'), Marathon: of('marathon-info') }
 }
 
-/** Reads what a backup would copy. @throws DcosctlError REFUSED if the cluster can't be asked */
+/**
+ * Reads from the live cluster the objects that a backup would copy.
+ * @throws DcosctlError REFUSED if the cluster can't be queried
+ */
 export async function liveSource(world: World, signal: AbortSignal): Promise<DiffSource> {
   const objects = (await liveObjects(world)).filter(({ what }) => wantedKinds.includes(what))
   const on = (what: string) => objects.find(object => object.what === what)?.from
@@ -80,12 +83,13 @@ export async function liveSource(world: World, signal: AbortSignal): Promise<Dif
 async function liveObjects(world: World): Promise<readonly PlannedObject[]> {
   if (!isEnsemble(world)) return backupObjects(await survey(world), 'files')
   const { from, orElse } = await surveyEnsemble(world)
-  // An idle ensemble has logged nothing since its election, so no copy reaches its zxid. A session is logged.
+  // Open a session to force a log entry. An idle ensemble has logged nothing since its election, so no copy would reach
+  // its zxid.
   await withPipe(world, async () => {}, { masters: [from] })
   return [zookeeperObject('files', { from, orElse })]
 }
 
-/** A comparison is not a run, and has no copies on nodes. */
+/** A placeholder for the run id: a comparison is not a run, and keeps no copies on nodes. */
 const noRun = 'diff'
 
 function liveObject(world: World, object: PlannedObject, signal: AbortSignal): SourceObject {

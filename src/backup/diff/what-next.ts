@@ -1,14 +1,17 @@
-// What to do after a backup was compared with the cluster.
+// Suggests next steps after a backup was compared with the cluster.
 import { points } from '../../base/text/wrap.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { World } from '../../cluster/context/world.ts'
 import { sayEarlierStates } from './earlier-states.ts'
 import type { ResourceChange } from './resources.ts'
 
-/** These delete znodes of their own all the time. */
+/** These services delete their own znodes all the time. */
 const ofServices = /^\/(marathon|metronome|mesos|dcosctl|zookeeper)$/
 
-/** `deleted`: the paths at the top below which znodes are gone. Empty if there is nothing to say. */
+/**
+ * Returns suggestions for restoring what is missing, or '' if there are none. `deleted` holds the top-level paths under
+ * which znodes were deleted.
+ */
 export async function sayWhatNext(
   world: World,
   backup: string,

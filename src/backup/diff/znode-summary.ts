@@ -1,4 +1,4 @@
-// Counts ZooKeeper's differences by subtree, and keeps the first of them.
+// Counts znode differences by subtree, and keeps the first few of each.
 import type { ZnodeDifference } from '../../formats/zookeeper/diff-states.ts'
 import { isAtOrBelow } from '../../formats/zookeeper/znode-path.ts'
 
@@ -9,16 +9,16 @@ export interface SubtreeChanges {
   data: number
   acl: number
   stat: number
-  /** The first ones, or all. */
+  /** The first differences in the subtree, up to the `keep` option. */
   readonly first: ZnodeDifference[]
 }
 
-/** These change all the time, so they are counted separately. */
+/** These znodes change all the time, so they are counted separately. */
 const separateNames = ['ephemeral znodes', '/dcosctl', '/zookeeper'] as const
 type SeparateGroup = (typeof separateNames)[number]
 
 export interface Options {
-  /** Its children are the subtrees. */
+  /** Differences are grouped by the children of this path. */
   readonly path: string | undefined
   /** How many differences to keep in each subtree. */
   readonly keep: number
@@ -35,7 +35,7 @@ export class ZnodeSummary {
     this.#options = options
   }
 
-  /** Returns whether it counts. */
+  /** Adds a difference to the summary. Returns false if it is ignored. */
   add(difference: ZnodeDifference): boolean {
     if (difference.change === 'stat' && !this.#options.stat) return false
     const separate = separateGroupOf(difference)

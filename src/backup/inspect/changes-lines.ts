@@ -8,7 +8,7 @@ import { keyOf } from './subtree.ts'
 import { noteText } from './zookeeper-text.ts'
 
 export interface ChangesWanted {
-  /** Only changes of this znode. */
+  /** If set, only changes to this znode are printed. */
   readonly path: string | undefined
   readonly json: boolean
   /** Called wherever transactions are missing. */

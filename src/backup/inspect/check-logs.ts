@@ -17,7 +17,7 @@ const mostBytes = 512 * 1024 * 1024
 type Files = ReadonlyMap<string, Uint8Array>
 
 /**
- * Returns at least one, the registry's first.
+ * Checks the replicated logs at `path`. Returns at least one result, starting with the registry's log.
  * @throws DcosctlError USAGE if `path` can't be inspected; CHECK_FAILED if it has no such log
  * @throws BrokenArchive
  */
@@ -47,7 +47,7 @@ export async function checkLogs(path: string, chosen: LogName | undefined): Prom
 const checkFailed = (what: string, next: string) =>
   new DcosctlError('CHECK_FAILED', { what, state: 'Nothing was changed.', next: [next] })
 
-/** A folder that lacks one of them is a damaged log. */
+/** Either file marks a LevelDB folder. A folder that lacks the other one is a damaged log. */
 const isOfLevelDb = (name: string): boolean => /(^|\/)(CURRENT|MANIFEST-\d+)$/.test(name)
 
 const folderOf = (name: string): string => name.slice(0, Math.max(name.lastIndexOf('/'), 0))
@@ -61,7 +61,7 @@ async function filesIn(files: DataFiles, folder: string, path: string): Promise<
       total += piece.length
       if (total > mostBytes)
         throw checkFailed(`${path} has more than ${mostBytes} bytes in one log.`, 'name the folder of one log')
-      pieces.push(Buffer.from(piece)) // The next piece may overwrite this one.
+      pieces.push(Buffer.from(piece)) // Copy the chunk: the next one may reuse its buffer.
     }
     content.set(name.slice(name.lastIndexOf('/') + 1), Buffer.concat(pieces))
   }

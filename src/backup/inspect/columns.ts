@@ -1,6 +1,6 @@
 // Aligns columns to their content, and never cuts the last one.
 
-/** `right`: how many of the first columns contain numbers, which are aligned to the right. */
+/** Formats rows as aligned lines. The first `right` columns contain numbers and are right-aligned. */
 export function columns(rows: readonly (readonly string[])[], right: number): string[] {
   const widths: number[] = []
   for (const row of rows) for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length)

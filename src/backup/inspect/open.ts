@@ -9,7 +9,7 @@ import { type Manifest, ManifestError, manifestName, parseManifest } from '../..
 
 const archive = /\.(tar|tar\.gz|tgz|tar\.zst)$/
 
-/** Nothing in an archive can be trusted if it can't be read to its end. */
+/** Thrown if an archive can't be read to its end. Nothing in such an archive can be trusted. */
 export class BrokenArchive extends Failed {
   override readonly name = 'BrokenArchive'
   constructor(path: string, cause: unknown) {
@@ -17,12 +17,13 @@ export class BrokenArchive extends Failed {
   }
 }
 
-/** Errors of the operating system name a system call. Others mean a damaged archive. */
+/** Operating system errors name a system call. Any other error means that the archive is damaged. */
 const isFromDisk = (error: unknown): boolean => error instanceof Error && 'syscall' in error
 
 /**
- * @throws DcosctlError USAGE if it does not exist or is of another kind
- * @throws BrokenArchive, also while a file is read
+ * Opens a folder or an archive.
+ * @throws DcosctlError USAGE if the path does not exist or is neither
+ * @throws BrokenArchive, also later while a file is read
  */
 export async function openForInspection(path: string): Promise<DataFiles> {
   await requireArchive(path)
@@ -66,14 +67,14 @@ async function requireArchive(path: string): Promise<void> {
   }
 }
 
-/** What a manifest says about an archive. */
+/** The information that a backup's manifest has about an archive. */
 export interface Recorded {
   /** The last transaction that may be in the archive's snapshot. */
   readonly fuzzEnd: bigint | undefined
   readonly notes: readonly Note[]
 }
 
-/** From the manifest two folders up, if somebody downloaded the whole backup. */
+/** Looks the archive up in the manifest two folders above it, which exists if the whole backup was downloaded. */
 export async function recordedBeside(path: string): Promise<Recorded> {
   const backup = dirname(dirname(resolve(path)))
   const bytes = await readFile(join(backup, manifestName)).catch((error: unknown) => {

@@ -7,12 +7,12 @@ import type { StoredFiles } from './stored.ts'
 
 export interface WantedState {
   readonly upTo: bigint | undefined
-  /** From the operator; wins over a manifest. */
+  /** The value of `--fuzz-end`, which overrides the one in a manifest. */
   readonly fuzzEnd: bigint | undefined
   readonly stored: StoredFiles | undefined
 }
 
-/** @throws DcosctlError USAGE if `path` can't be inspected; errors of the disk */
+/** Rebuilds ZooKeeper's state from its files. @throws DcosctlError USAGE if `path` can't be inspected; disk errors */
 export async function readState(path: string, { upTo, fuzzEnd: said, stored }: WantedState): Promise<Inspection> {
   if (stored) return inspect(await stored.open(), { upTo, fuzzEnd: said ?? stored.fuzzEnd })
   try {

@@ -7,9 +7,9 @@ import { logPage, sayDamage } from './replicated-log-text.ts'
 
 interface Inspected {
   readonly text: string
-  /** Describes the chosen log, or else the first one. */
+  /** The description of the selected log or, if none was selected, of the first one. */
   readonly json: Partial<Extract<LogVerdict, { sound: true }>['description']>
-  /** Why the exit code is not 0. */
+  /** The error that makes the exit code non-zero, if any. */
   readonly ending: DcosctlError | undefined
 }
 

@@ -5,27 +5,29 @@ import { renderPath } from '../../formats/zookeeper/print-tree.ts'
 import type { Znode } from '../../formats/zookeeper/tree.ts'
 import { isInSubtree, keyOf } from './subtree.ts'
 
-/** Sizes are bytes of data; a znode without data counts as 0. */
+/** Size statistics of a set of znodes, in bytes of data. A znode without data counts as 0. */
 export interface Sizes {
   readonly znodes: number
   readonly bytes: number
   readonly min: number
   readonly mean: number
-  /** At least 99 % of the znodes are not larger (nearest rank). */
+  /** The 99th percentile of the sizes (nearest rank). */
   readonly p99: number
   readonly max: number
-  /** Their ACL is just world:anyone:cdrwa, so anybody who reaches ZooKeeper can change them. */
+  /**
+   * The number of znodes whose ACL is just world:anyone:cdrwa, so that anybody who reaches ZooKeeper can change them.
+   */
   readonly withoutAcl: number
 }
 
 export interface Stats {
   readonly whole: Sizes
   readonly subtrees: readonly (Sizes & { readonly path: string })[]
-  /** Top-level znodes that DC/OS did not create: somebody else uses this ensemble. */
+  /** Top-level znodes that DC/OS did not create, which means that something else uses this ensemble. */
   readonly foreign: readonly string[]
 }
 
-/** `depth`: how many names make a subtree. `below`: the path to start from. */
+/** Computes size statistics for each subtree that starts `depth` path segments under `below`. */
 export async function statsOf(
   batches: AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>,
   depth: number,
@@ -52,7 +54,7 @@ export async function statsOf(
   return { whole: whole.sizes(), subtrees, foreign: [...foreign].sort() }
 }
 
-/** The first `depth` names below `root`. */
+/** Cuts `key` after the first `depth` path segments below `root`. */
 function firstNames(key: string, root: string, depth: number): string {
   let end = root.length
   for (let left = depth; left > 0 && end < key.length; left--) {
@@ -62,7 +64,7 @@ function firstNames(key: string, root: string, depth: number): string {
   return key.slice(0, end)
 }
 
-/** Counts how often each size occurs, because few sizes differ. */
+/** Counts how often each size occurs. This saves memory, because there are few distinct sizes. */
 class Count {
   readonly #times = new Map<number, number>()
   #znodes = 0

@@ -1,4 +1,4 @@
-// Opens ZooKeeper's files of a backup in the store, for `inspect zookeeper latest`.
+// Opens the ZooKeeper files of a backup in the store, for `inspect zookeeper latest`.
 
 import { toStderr } from '../../base/text/terminal.ts'
 import { decrypterFor } from '../../cluster/config/identity-file.ts'
@@ -24,7 +24,7 @@ export interface StoredFiles {
   open(): Promise<DataFiles>
 }
 
-/** Nothing is written to this host's disk. @throws DcosctlError, StoreError */
+/** Opens the ZooKeeper files of a stored backup without writing to the local disk. @throws DcosctlError, StoreError */
 export async function storedFiles(named: string, { config, identity }: StoreAccess): Promise<StoredFiles> {
   const file = await loadConfig({ config })
   const signing = signingFor(file, process.env)

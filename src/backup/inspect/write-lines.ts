@@ -1,10 +1,13 @@
-// Writes lines as fast as they are read, and stops quietly when the reader does, as `head` does.
+// Writes lines with backpressure, and stops quietly when the reader (such as `head`) closes the pipe.
 import type { Writable } from 'node:stream'
 import { escapeControls } from '../../base/text/terminal.ts'
 
 const batchChars = 64 * 1024
 
-/** False if `out` takes no more. For stdout, bin/guard-output.js decides whether that is an error. */
+/**
+ * Writes the lines, and returns false if `out` closes first. On stdout, bin/guard-output.js decides whether that is an
+ * error.
+ */
 export async function writeLines(lines: Iterable<string> | AsyncIterable<string>, out: Writable): Promise<boolean> {
   let batch = ''
   for await (const line of lines) {

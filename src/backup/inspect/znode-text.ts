@@ -21,7 +21,7 @@ interface Child {
   readonly bytes: number
 }
 
-/** Reads the tree once. Undefined if there is no such znode. */
+/** Formats the znode at `path`, reading the tree once. Returns undefined if the znode does not exist. */
 export async function znodePage({ state }: InspectedState, path: string): Promise<string | undefined> {
   const wanted = keyOf(path)
   const isChild = isChildOf(path)
@@ -69,7 +69,7 @@ function lifetime({ ephemeralOwner: owner }: Znode, rules: ReplayRules): string 
     : `${owner & 0xff_ffff_ffffn} ms after its last change (TTL)`
 }
 
-/** Like zkCli.sh. */
+/** Formats an ACL entry the way zkCli.sh does. */
 function sayAcl({ perms, scheme, id }: Acl): string {
   const letters = [
     [4, 'c'],
@@ -96,7 +96,9 @@ function dataLines(data: Buffer | null): readonly string[] {
 const cut = (length: number, shown: number): readonly string[] =>
   length > shown ? [`  … ${length - shown} bytes more; all of it in base64:  the same command with --json`] : []
 
-/** Undefined unless it is UTF-8 without control characters. Long texts are cut. */
+/**
+ * Returns the data as text, truncated if it is long. Returns undefined unless it is UTF-8 without control characters.
+ */
 function printable(data: Buffer): string | undefined {
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(data.subarray(0, mostTextBytes), { stream: true })

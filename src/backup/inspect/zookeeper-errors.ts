@@ -4,13 +4,13 @@ import { hex, type Note } from '../../formats/zookeeper/damage.ts'
 import type { Proven, Unproven } from '../../formats/zookeeper/data-files.ts'
 import { noteText } from './zookeeper-text.ts'
 
-/** Damage starts at the first note. The output has them all. */
+/** Formats only the first note, where the damage starts. The command's output lists all notes. */
 const firstNote = (notes: readonly Note[]): string => {
   const [first, ...more] = notes
   return first ? ` ${noteText(first)}${more.length > 0 ? ` (and ${more.length} more)` : ''}.` : ''
 }
 
-/** Undefined if the state is exact and the one that you asked for. */
+/** Returns the error for an incomplete inspection, or undefined if the state is exact and at the requested zxid. */
 export function inspectionError(
   path: string,
   inspection: Proven | Unproven,
@@ -46,7 +46,7 @@ export function inspectionError(
   })
 }
 
-/** Undefined if `--log` was complete. */
+/** Returns the error for missing transactions, or undefined if `--log` found no gaps. */
 export function gapsError(path: string, gaps: readonly Note[]): DcosctlError | undefined {
   if (gaps.length === 0) return undefined
   return new DcosctlError('CHECK_FAILED', {

@@ -36,9 +36,9 @@ export interface InspectFlags extends StoreAccess {
 }
 
 interface Answered {
-  /** Why the exit code is not 0. What could be read is printed all the same. */
+  /** The error that makes the exit code non-zero, if any. Whatever could be read is still printed. */
   readonly ending: DcosctlError | undefined
-  /** Only for `--stats --json`; all other output goes to `out`. */
+  /** Set only with `--stats --json`. All other output goes to `out`. */
   readonly json?: ReturnType<typeof headJson> & Partial<Awaited<ReturnType<typeof statsOf>>>
 }
 
@@ -69,7 +69,7 @@ export async function inspectZookeeper(wanted: InspectFlags, out: Writable): Pro
   return { ending: ending ?? (isThere ? undefined : noSuchZnode(files, path ?? '/', inspection)) }
 }
 
-/** A file or folder of that name wins over the store. */
+/** A local file or folder takes precedence over a stored backup with the same name. */
 async function sourceNamed({ files, ...access }: InspectFlags): Promise<{ files: string; stored?: StoredFiles }> {
   if ((files !== 'latest' && !isBackupId(files)) || existsSync(files)) return { files }
   const stored = await (await import('./stored.ts')).storedFiles(files, access)
@@ -77,17 +77,17 @@ async function sourceNamed({ files, ...access }: InspectFlags): Promise<{ files:
 }
 
 const littleBytes = 16 * 1024 * 1024
-/** A znode's path and stat in a snapshot take about this much. */
+/** The approximate size of a znode's path and stat in a snapshot. */
 const bytesBesideData = 200
 
-/** False if there is no znode at `path`. */
+/** Writes the znodes as JSON lines. Returns false if there is no znode at `path`. */
 async function writeJsonLines(found: InspectedState, path: string | undefined, out: Writable): Promise<boolean> {
   const { state } = found
   const isWanted = path === undefined ? () => true : isInSubtree(path)
   const totals = path === undefined ? state.totals : await totalsWithin(state, isWanted)
   async function* lines() {
     yield headLine(found, totals, state.tree.sessions)
-    // Read a small part at once, but the whole tree in ranges.
+    // Read a small subtree in one pass, and a large one in ranges.
     const isLittle = totals.dataBytes + bytesBesideData * totals.znodes < littleBytes
     if (totals.znodes === 0) return
     const batches = linesInBatches(state, isWanted, isLittle ? Number.POSITIVE_INFINITY : undefined)
@@ -110,7 +110,7 @@ async function totalsWithin(state: DataTree, isWanted: (key: string) => boolean)
   return totals
 }
 
-/** False if there is no znode at `path`. */
+/** Writes the summary, or the details of the znode at `path`. Returns false if that znode does not exist. */
 async function writePage(
   files: string,
   found: InspectedState,

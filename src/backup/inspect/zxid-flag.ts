@@ -1,7 +1,10 @@
 // Parses a flag that takes a zxid.
 import { wrongUsage } from '../../base/errors.ts'
 
-/** Requires 0x: file names have hex without it, mntr has decimals. @throws DcosctlError USAGE */
+/**
+ * Parses a zxid. The 0x prefix is required to avoid confusion: file names use hex without it, and mntr uses decimal.
+ * @throws DcosctlError USAGE
+ */
 export function zxidOf(flag: string, text: string | undefined): bigint | undefined {
   if (text === undefined) return undefined
   if (/^0x[0-9a-f]{1,16}$/i.test(text)) return BigInt(text)

@@ -6,7 +6,9 @@ import { tarEntries } from '../../formats/tar.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { idleTimeoutMs, type OpenSource } from './source.ts'
 
-/** `$1` folder, `$2` `serve` or nothing. tar exits with 1 if a file changed while it was read. */
+/**
+ * Packs the folder `$1`, including ./serve if `$2` is `serve`. tar exits with 1 if a file changed while it was read.
+ */
 const reading = `set -uf
 cd "$1" || exit 2
 [ "$2" = serve ] && set -- . || set -- --exclude=./serve .

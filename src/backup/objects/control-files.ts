@@ -18,7 +18,7 @@ export const clusterFileSource: OpenSource = async ({ file }, { purpose }) => ({
   }),
 })
 
-/** Whole files, so that agents, certificate authorities and revoked keys are included. */
+/** Copies whole known_hosts files, so that agents, certificate authorities and revoked keys are included. */
 export const knownHostsSource: OpenSource = async ({ file }) => {
   const files = sshFiles()
   const ways = await Promise.all(file.masters.map(master => routeTo(dialOf(file, master), file.ssh, files)))

@@ -18,11 +18,11 @@ import type { StoppedService } from '../../plan/actions.ts'
 import { askBeforeStop } from './replicated-logs.ts'
 import { copyPrefix, type ServiceToStop, serviceToStop } from './stopped-copy.ts'
 
-/** After this the node starts the service by itself and the copy is given up. */
+/** After this time, the node restarts the service by itself and the copy is abandoned. */
 const maxDowntimeSeconds = 300
 /** Seconds after which the node removes a copy that nobody fetched. */
 const keepCopySeconds = 6 * 3600
-/** Milliseconds without a connection after which we stop following. The node continues. */
+/** After this long without a connection, we stop following the script. It keeps running on the node. */
 const giveUpAfterMs = 120_000
 const requestTimeoutMs = 60_000
 
@@ -68,9 +68,9 @@ export const copyStopped: Does<'copy-stopped'> = {
   },
 }
 
-/** Always runs after the copy, whether that worked or not. */
+/** Starts the stopped service again. Always runs after the copy, even if the copy failed. */
 export const startAgain: Does<'start-again'> = {
-  /** Never in place: the timer must be disarmed too. Both do nothing if they were done before. */
+  /** Always run the step, because the timer must be disarmed too. Starting and disarming are both idempotent. */
   look: async () => 'absent',
 
   async perform({ node, service }, world, { run, mustEndFirst = [] }) {
@@ -85,14 +85,16 @@ export const startAgain: Does<'start-again'> = {
 
 const timerOf = (service: StoppedService): string => `stopped/${service}`
 
-/** $1 unit, $2 its data, $3 the folder of the copy. */
+/**
+ * Prints the unit's state, and whether the copy exists. $1: the unit, $2: its data folder, $3: the folder of the copy.
+ */
 const lookScript = `${switchUserFunctions}
 asOwner "$1" "$2"
 state=$(systemctl is-active "$1") || :
 ! $as test -d "$3" || copied=copied
 echo "$state \${copied-}"`
 
-/** End a copy that still runs: its stop could land after our start. */
+/** Ends a copy script that is still running. Otherwise it could stop the service after we have started it. */
 async function endStep(host: Host, name: { readonly run: string; readonly part: string }): Promise<void> {
   if ((await lookAtStep(host, name)).state !== 'running') return
   const { unit } = stepPaths(name)
@@ -103,14 +105,14 @@ async function endStep(host: Host, name: { readonly run: string; readonly part: 
   })
 }
 
-/** $1 unit. */
+/** Starts the unit `$1`, and fails unless it is then active. */
 const startScript = `
 systemctl start "$1" || exit
 systemctl is-active --quiet "$1"`
 
 /**
- * The copy counts only if the service was down all the time. Copies of earlier runs are removed
- * first; a timer removes this one if nobody fetches it.
+ * Builds the script that stops, copies and restarts. The copy is valid only if the service was down throughout. Copies
+ * of earlier runs are removed first, and a timer removes this one if nobody fetches it.
  */
 function nodeScript(service: StoppedService, { unit, root, copy: folder }: ServiceToStop): string {
   const copy =

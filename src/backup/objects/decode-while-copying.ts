@@ -3,11 +3,9 @@ import { PassThrough } from 'node:stream'
 import { writeAndWait } from '../../formats/write-to-stream.ts'
 
 export interface Decoded<T> {
-  /**
-   * The same bytes. Ends after `decode` has read everything, and fails as soon as `decode` does.
-   */
+  /** The source's bytes, unchanged. Ends after `decode` has read everything, and fails as soon as `decode` does. */
   readonly plain: AsyncIterable<Uint8Array>
-  /** @throws Error before `plain` has ended. */
+  /** Returns the result of `decode`. @throws Error if called before `plain` has ended */
   result(): T
 }
 
@@ -17,7 +15,7 @@ export function decodeWhileCopying<T>(
 ): Decoded<T> {
   const copy = new PassThrough()
   const decoding = decode(copy)
-  decoding.catch(() => copy.destroy()) // Awaited below; must not end the process before.
+  decoding.catch(() => copy.destroy()) // Avoids an unhandled rejection: the promise is awaited below.
   let decoded: { readonly as: T } | undefined
   async function* plain() {
     try {

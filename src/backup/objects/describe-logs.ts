@@ -3,7 +3,7 @@ import { Failed } from '../../base/errors.ts'
 import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
 import type { ContentFields } from '../../store/content.ts'
 
-/** @throws Error naming the log, file and byte that is damaged */
+/** Returns the manifest fields for each log. @throws Error that names the log, file and byte if a log is damaged */
 export function describeAll(from: string, verdicts: readonly LogVerdict[]): ContentFields {
   return Object.fromEntries(
     verdicts.map(verdict => {

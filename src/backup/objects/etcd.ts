@@ -19,7 +19,10 @@ import type { ContentOf } from '../../store/content.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'
 
-/** Without DNS the export gets a short chance all the same: dcos-net may be restarting. */
+/**
+ * If etcd's host name does not resolve, the export still gets this short time limit, because dcos-net may be
+ * restarting.
+ */
 const unresolvedTimeoutSeconds = 10
 
 /**
@@ -70,14 +73,15 @@ export const etcd: OpenSource = async (world, { from }, signal) => {
 
 const snapshotName = 'etcd_snapshot.db'
 const digestBytes = 32
-/**
- * etcd-io/etcd clientv3/snapshot/v3_snapshot.go: the smallest sector that its pages are made of.
- */
+/** The smallest sector size that a snapshot's pages consist of (etcd-io/etcd clientv3/snapshot/v3_snapshot.go). */
 const sector = 512
 
 type EtcdBackup = Pick<ContentOf<'etcd'>, 'snapshotBytes'>
 
-/** @throws Error if it is cut off, has no snapshot, or the snapshot's digest is wrong */
+/**
+ * Validates an etcd backup archive.
+ * @throws Error if it is truncated, has no snapshot, or the snapshot's digest is wrong
+ */
 export async function readEtcdBackup(archive: AsyncIterable<Uint8Array>): Promise<EtcdBackup> {
   let seen: EtcdBackup | undefined
   const tar = pipeline(archive, createGunzip(), () => {}) // The reader of `tar` gets its errors.
@@ -89,7 +93,7 @@ export async function readEtcdBackup(archive: AsyncIterable<Uint8Array>): Promis
   return seen
 }
 
-/** etcd appends the SHA-256 of a snapshot to it. */
+/** Checks the SHA-256 digest that etcd appends to a snapshot. */
 async function readSnapshot(entry: AsyncIterable<unknown>): Promise<EtcdBackup> {
   const hash = createHash('sha256')
   let held = Buffer.alloc(0)

@@ -6,7 +6,10 @@ import { logsOf } from '../../cluster/dcos/units.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { exportIdleTimeoutMs, exportTimeoutSeconds, type OpenSource } from './source.ts'
 
-/** The dump waits in memory, so that a slow line does not count against the limit. The dot keeps its last line break. */
+/**
+ * The dump is buffered in memory, so that a slow connection does not count against the time limit. The appended dot
+ * preserves its last line break.
+ */
 const script = `${runLimitedFunctions}
 dump=$(runLimited ${exportTimeoutSeconds} ${backUpIam} && echo .)
 code=$?
@@ -28,11 +31,14 @@ export const iamDatabase: OpenSource = async (world, { from }, signal) => {
   return { plain, content: () => ({ kind: 'iam-database', from, ...result() }) }
 }
 
-/** What a dump may start with, after comments and empty lines. */
+/** Matches the statements that a dump may start with, after comments and empty lines. */
 const begins = /^(?:\s|--[^\n]*\n)*(?:CREATE|SET|BEGIN|USE)\b/
 const enough = 65_536
 
-/** A cut dump restores nothing. @throws Error unless it is whole SQL that creates a table */
+/**
+ * Validates a dump and counts its tables. A truncated dump can't be restored.
+ * @throws Error unless it is complete SQL that creates a table
+ */
 export async function readSqlDump(stream: AsyncIterable<Uint8Array>): Promise<{ readonly tables: number }> {
   let head = ''
   let line = ''

@@ -15,7 +15,8 @@ import { type Content, type ContentFields, content } from '../../store/content.t
 import type { OpenSource } from './source.ts'
 
 /**
- * Keeps the bytes as they came. @throws UnexpectedAnswer unless it is 200 with JSON of this shape
+ * Returns a source that stores an API response byte for byte.
+ * @throws UnexpectedAnswer unless the status is 200 and the JSON matches `shape`
  */
 const jsonFrom =
   <T>(
@@ -26,7 +27,7 @@ const jsonFrom =
     confirm: (service: Service) => Promise<void> = async () => {},
   ): OpenSource =>
   async (world, { what }) => {
-    // The leader may have changed since the plan was made. Others know less, or nothing.
+    // Look up the leader again, because it may have changed since planning. Other masters know less, or nothing.
     const from = await leaders[which](world)
     const service = serviceOn(world, from, which)
     const answer = await service.ask({ path, big: true })
@@ -73,7 +74,7 @@ const overlay = z.object({ network: z.object({}).loose(), agents: z.array(z.unkn
 const info = z.object({ version: z.string() }).loose()
 
 export const jsonSources = {
-  /** A standby answers with 200 and `{}` here (apache/mesos); the shape refuses that. */
+  /** A standby answers with 200 and `{}` here (apache/mesos), which the schema rejects. */
   'mesos-registry': jsonFrom('mesos', '/registrar(1)/registry', registry, ({ slaves }) => ({
     agents: slaves?.slaves.length ?? 0,
   })),

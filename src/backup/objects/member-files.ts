@@ -1,4 +1,4 @@
-// Backs up what it takes to set up a member of an ensemble again: settings, myid and unit.
+// Backs up the files needed to rebuild a member of an ensemble: settings, myid and systemd unit.
 import { dirname } from 'node:path/posix'
 import { memberNamed } from '../../cluster/context/kind.ts'
 import { memberHost } from '../../cluster/discovery/ensemble.ts'
@@ -6,10 +6,13 @@ import { decodeWhileCopying } from './decode-while-copying.ts'
 import { readNodeFiles } from './node-files.ts'
 import { idleTimeoutMs, type OpenSource } from './source.ts'
 
-/** What zkEnv.sh, Debian's init script and the loggers read beside zoo.cfg. */
+/** The files next to zoo.cfg that zkEnv.sh, Debian's init script and the loggers read. */
 const besideConfig = ['java.env', 'zookeeper-env.sh', 'environment', 'log4j.properties', 'logback.xml']
 
-/** `$1` the unit, then files; those that are missing are left out. tar exits with 1 if one changed while it was read. */
+/**
+ * Packs the files of the unit `$1`, and those named by the other arguments. Missing files are skipped. tar exits with 1
+ * if a file changed while it was read.
+ */
 const script = `set -uf
 unit=$1
 shift

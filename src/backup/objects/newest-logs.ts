@@ -1,6 +1,5 @@
-// Chooses the master whose replicated logs are as new as the leader's registry.
-// A standby that was down lacks what changed meanwhile until the next change, and votes all the same
-// (apache/mesos src/log/recover.cpp; seen on 1.11).
+// Chooses the master whose replicated logs are as new as the leader's registry. A standby that was down misses the
+// changes from that time until the next change, but still votes (apache/mesos src/log/recover.cpp; seen on 1.11).
 import { Readable } from 'node:stream'
 import { because } from '../../base/errors.ts'
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
@@ -33,8 +32,9 @@ interface Copy {
 type Compared = { readonly behind: string[] } | { readonly notCompared: string }
 
 /**
- * Takes the first copy that has all that the leader had before. If there is none, or no leader to ask, reads all masters' logs,
- * takes the newest that can be restored, and says what it lacks. They have tens of megabytes; the best is held in memory.
+ * Returns the first copy that has everything the leader had beforehand. If there is none, or no leader to ask, reads
+ * the logs of all masters, takes the newest restorable copy, and reports what it lacks. Logs are tens of megabytes, so
+ * the best copy is held in memory.
  * @throws the error of the first master
  */
 export async function newestLogs(
@@ -58,7 +58,7 @@ export async function newestLogs(
     if (one && isBetter(one, best)) best = one
   }
   const { from, bytes, logs, end } = best
-  // Every write is in the logs of a majority, so the one that reaches furthest has them all.
+  // Every write is in the logs of a majority, so the longest log among a majority has all writes.
   const isNewest = ends.length >= majorityOf(world.file.masters.length) && end === Math.max(...ends)
   const compared = 'notCompared' in best.compared && isNewest ? { behind: [] } : best.compared
   return {
@@ -103,12 +103,12 @@ async function readCopy(
   }
 }
 
-/** What the leading master knew, or why it could not be asked. */
+/** The leading master's registry and overlay subnets, or the reason why they could not be fetched. */
 export type LeadersRegistry =
   | { readonly registry: RegistrySummary; readonly overlay: readonly AgentSubnets[] }
   | { readonly why: string }
 
-/** Ask before the copy. */
+/** Fetches the leader's registry. Call this before copying the logs that it will be compared with. */
 export async function leadersRegistry(world: World): Promise<LeadersRegistry> {
   try {
     const leader = await leadingMesos(world)
@@ -128,7 +128,7 @@ async function compare(
   const registry = replicas.get('replicated_log')?.variables.get(registryVariable)
   if (!registry) return { behind: ['lacks the registry'] }
   const overlay = replicas.get('overlay_replicated_log')?.variables.get(overlayVariable)
-  // The overlay network never takes a subnet back.
+  // The overlay network never releases a subnet, so the copy must have all earlier ones.
   const subnets = new Set(overlay ? subnetsIn(summarizeOverlay(overlay).agents) : [])
   try {
     const now = () => leadingMesos(world).then(registryOf)

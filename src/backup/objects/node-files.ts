@@ -10,7 +10,7 @@ import { collected } from '../../store/bytes.ts'
 import { decodeWhileCopying } from './decode-while-copying.ts'
 import { idleTimeoutMs, type OpenSource } from './source.ts'
 
-/** Bytes. Root briefly holds files that others can write to on its own disk. */
+/** The size limit for a file that other users can write to, because root briefly keeps a copy on its own disk. */
 const largestTheirs = 64 * 1024 * 1024
 
 /**
@@ -87,7 +87,7 @@ interface Found {
   readonly version: string | undefined
 }
 
-/** Bytes. One is a UUID, the other a version with three fields beside it. */
+/** The size limit for the cluster id file (a UUID) and the version file (a version and three other fields). */
 const largestFact = 65_536
 
 /** @throws Error if the archive is damaged or cut off */

@@ -13,15 +13,24 @@ const withinSeconds = 600
 export const replicatedLogs: OpenSource = async (world, { from, orElse = [] }, signal) =>
   newestLogs(world, await leadersRegistry(world), [from, ...orElse], node => hotCopy(world, node, signal))
 
-/** A backup that stops something is never resumed in another process. */
+/**
+ * The leader's registry from before the master was stopped. Memory is enough: a backup that stops a service is never
+ * resumed in another process.
+ */
 const beforeStop = new WeakMap<World, LeadersRegistry>()
 
-/** What a copy is compared with that is fetched later. Call it before the master is stopped. */
+/**
+ * Remembers the leader's registry, to compare with the copy that is fetched later. Call this before stopping the
+ * master.
+ */
 export async function askBeforeStop(world: World): Promise<void> {
   beforeStop.set(world, await leadersRegistry(world))
 }
 
-/** From the copy that `copy-stopped` of this run left on the node. The other masters run. */
+/**
+ * Reads the logs from the copy that this run's `copy-stopped` step left on the node. Other masters, if needed, are
+ * copied while they run.
+ */
 export const replicatedLogsStopped: OpenSource = async (world, { from }, signal, run) => {
   const others = masterNames(world).filter(name => name !== from)
   const before = beforeStop.get(world) ?? (await leadersRegistry(world))

@@ -1,4 +1,4 @@
-// Shows a znode in the manifest. Any client may have chosen its path, so it is cut and made readable.
+// Describes a znode for the manifest. Any client may have chosen its path, so the path is truncated and escaped.
 import { inShort } from '../../base/errors.ts'
 import { renderPath } from '../../formats/zookeeper/print-tree.ts'
 import type { LargestZnode } from '../../formats/zookeeper/znode-sizes.ts'

@@ -1,4 +1,4 @@
-// What every source of a backup's objects offers.
+// The interface that the source of every backup object implements.
 
 import type { World } from '../../cluster/context/world.ts'
 import type { PlannedObject } from '../../plan/actions.ts'
@@ -6,22 +6,22 @@ import type { NodeName } from '../../plan/types.ts'
 import type { Content } from '../../store/content.ts'
 
 export interface Source {
-  /** The node that was taken in the end, if the source chooses between several. */
+  /** The node that was actually used, if the source chooses between several. */
   readonly from?: NodeName
-  /** Fails while it is read if the content can't be decoded. */
+  /** The unencrypted bytes. Reading them fails if the content can't be decoded. */
   readonly plain: AsyncIterable<Uint8Array>
-  /** Call it after `plain` has ended. */
+  /** Returns the object's description for the manifest. Call this after `plain` has ended. */
   content(): Content
 }
 
-/** `run` names the copies that this run made on nodes. */
+/** Opens the source of a backup object. `run` identifies the copies that this run made on nodes. */
 export type OpenSource = (world: World, object: PlannedObject, signal: AbortSignal, run: string) => Promise<Source>
 
-/** Milliseconds without a byte after which a stream from a node is given up. */
+/** A stream from a node is abandoned after this long without data. */
 export const idleTimeoutMs = 60_000
 
-/** The limit on the node for a program of DC/OS that exports a database. */
+/** The time limit, enforced on the node, for a DC/OS program that exports a database. */
 export const exportTimeoutSeconds = 60
 
-/** Such an export is silent until it is complete, and its node must give up before we do. */
+/** A database export sends nothing until it is complete, and the node's time limit must expire before ours. */
 export const exportIdleTimeoutMs = (exportTimeoutSeconds + 40) * 1000

@@ -1,4 +1,4 @@
-// How each kind of object is read from the cluster, and decoded when it is read back from the store.
+// Maps each kind of object to the code that reads it from the cluster, and that decodes it from the store.
 
 import { Failed } from '../../base/errors.ts'
 import { parseKnownHosts } from '../../clients/ssh/known-hosts.ts'
@@ -44,10 +44,10 @@ const sources: { readonly [W in PlannedObject['what']]: OpenSource } = {
 
 export const sourceOf: OpenSource = (world, object, signal, run) => sources[object.what](world, object, signal, run)
 
-/** Bytes. The known hosts of ten thousand agents take 2 MB. */
+/** The size limit for text objects. The known hosts of ten thousand agents take 2 MB. */
 const largestText = 32 * 1024 * 1024
 
-/** Up to this size, a tree is built if its digest is in doubt. */
+/** The largest archive whose tree is rebuilt when its digest is in doubt. */
 const maxTreeBytes = 64 * 1024 * 1024
 
 /** @throws Error if the content differs from what the manifest says */
@@ -90,7 +90,7 @@ export const decodeObject: Decode = async ({ name, content }, plain) => {
     case 'known-hosts':
       parseKnownHosts(String(await collected(plain, largestText)), name)
       return
-    // Of a newer version: its digest has to be enough.
+    // The object was written by a newer version, so only its digest can be checked.
     case 'unknown':
       return
     default:

@@ -1,4 +1,4 @@
-// The copies that `copy-stopped` leaves on nodes: of which services, where, and how they are read.
+// Locates and reads the copies that `copy-stopped` leaves on nodes.
 
 import type { ServiceData } from '../../clients/ssh/other-user.ts'
 import type { World } from '../../cluster/context/world.ts'
@@ -16,12 +16,12 @@ const stoppedServices: { readonly [S in StoppedService]: ServiceData & { readonl
   'mesos-master': { ...mesosMasterData, says: 'the Mesos master' },
 }
 
-/** Starts with a dot, so that neither service reads it. */
+/** The prefix of a copy's folder. It starts with a dot, so that neither service reads the folder. */
 export const copyPrefix = '.dcosctl-stopped-copy.'
 
 export interface ServiceToStop extends ServiceData {
   readonly says: string
-  /** Where the copy of this run goes. */
+  /** The folder for this run's copy. */
   readonly copy: string
 }
 
@@ -35,7 +35,10 @@ export async function serviceToStop(
   return { ...stoppedServices[service], ...data, copy: `${data.root}/${copyPrefix}${run}` }
 }
 
-/** @throws ScriptFailed while it is read, if there is no such copy */
+/**
+ * Streams the copy that was made while the service was stopped.
+ * @throws ScriptFailed during reading, if there is no such copy
+ */
 export async function stoppedCopy(
   world: World,
   node: NodeName,

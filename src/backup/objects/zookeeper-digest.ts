@@ -1,5 +1,5 @@
-// Makes sure that a copy of ZooKeeper's files makes the tree that its digests describe.
-// A restore refuses any other copy.
+// Checks that a copy of ZooKeeper's files produces the tree that its digests describe. A restore refuses any other
+// copy.
 import { Readable } from 'node:stream'
 import { Failed } from '../../base/errors.ts'
 import { holdInMemory } from '../../cluster/discovery/zookeeper-copy.ts'
@@ -17,7 +17,7 @@ export const sayNote = ({ file, offset, expected, saw }: Note): string =>
   `${file} at byte ${offset}: expected ${expected}, saw ${saw}`
 
 interface DigestOptions extends ArchiveOptions {
-  /** A copy of up to this size is kept while it streams by. */
+  /** A copy up to this size is kept in memory while it is streamed. */
   readonly maxKeptBytes: number
   /** Copies the same files once more. Their logs may have grown. */
   readonly copyAgain?: () => Promise<AsyncIterable<Uint8Array>>
@@ -26,8 +26,8 @@ interface DigestOptions extends ArchiveOptions {
 const maxSecondCopyBytes = 256 * 1024 * 1024
 
 /**
- * Like `decodeZookeeperArchive`. Where the digests in the files don't prove each other, it also builds
- * the tree, which takes the files in memory.
+ * Works like `decodeZookeeperArchive`. If the digests in the files don't confirm each other, it also builds the tree,
+ * which needs the files in memory.
  * @throws WrongTreeError
  */
 export async function decodeAndCheckDigest(

@@ -20,13 +20,13 @@ import { stoppedCopy } from './stopped-copy.ts'
 import { decodeAndCheckDigest, sayNote, WrongTreeError } from './zookeeper-digest.ts'
 import { type ChosenSource, chooseSource, rejectSource } from './zookeeper-source.ts'
 
-/** From a running server. */
+/** Copies ZooKeeper's files from a running server. */
 export const zookeeperFiles: OpenSource = async (world, object, signal) => {
   const source = await chooseSource(world, object, signal)
   const { from } = source
   // A server logs before it applies, and logs are copied last: the copy must reach this zxid.
   const { zxid: before, version, znodes: served } = await serverState(world, from)
-  // Later versions write a snapshot when they start.
+  // Versions after 3.4 write a snapshot when they start.
   const anyEpoch = version?.startsWith('3.4.') === true
   const copyAgain = () => hotCopy(world, from, signal, anyEpoch)
   const { bytes, begun } = askOnFirstByte(await copyAgain(), () => serverState(world, from))
@@ -39,7 +39,10 @@ export const zookeeperFiles: OpenSource = async (world, object, signal) => {
   })
 }
 
-/** Logs that begin after an election, with no snapshot, are whole if they make every znode that the server has. */
+/**
+ * Checks a copy that has no snapshot and whose logs begin after an election. It is complete if the logs create every
+ * znode that the server has.
+ */
 function requireFirstLog(
   from: NodeName,
   { znodesInLogs, znodesAtFuzzEnd, firstZxid = 0n }: ArchiveContents,
@@ -53,12 +56,12 @@ function requireFirstLog(
 }
 
 /**
- * The snapshot may have been completed after the copy was ordered. It is linked before the first
- * byte arrives, so what the server reports from then on is newer than all that is in it.
+ * Calls `ask` when the first byte arrives. A snapshot may be completed after the copy was requested, but it is
+ * hard-linked before the first byte, so the server's state from then on is newer than all of the snapshot.
  */
 function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T>) {
   const { promise: begun, resolve } = Promise.withResolvers<T>()
-  begun.catch(() => {}) // reported to those who await it
+  begun.catch(() => {}) // Callers that await the promise still get the error.
   async function* bytes() {
     let asked = false
     for await (const piece of copy) {
@@ -71,8 +74,8 @@ function askOnFirstByte<T>(copy: AsyncIterable<Uint8Array>, ask: () => Promise<T
 }
 
 /**
- * Without a quorum. Even a server that runs applies nothing then. The snapshot's fuzz end is
- * unknown, but never after the exact state.
+ * Copies ZooKeeper's files when there is no quorum, so even a running server applies nothing. The snapshot's fuzz end
+ * is unknown, but never later than the exact state.
  */
 export const zookeeperFilesAtRest: OpenSource = async (world, { from }, signal) => {
   const copyAgain = () => hotCopy(world, from, signal)
@@ -84,13 +87,16 @@ export const zookeeperFilesAtRest: OpenSource = async (world, { from }, signal) 
   }))
 }
 
-/** From a stopped server's copy. It runs again, and knows if its last change was committed. */
+/**
+ * Reads the copy made while the server was stopped. The server is running again by now, and knows whether its last
+ * change was committed.
+ */
 export const zookeeperFilesStopped: OpenSource = async (world, { from }, signal, run) => {
   const source = await chooseSource(world, { from }, signal, masterNames(world))
   const copyAgain = () => stoppedCopy(world, from, 'zookeeper', run, signal)
   return read(world, await copyAgain(), { ...source, fuzzEnd: 'at rest', copyAgain }, async exactAt => {
     const { zxid, version, znodes } = await serverState(world, from)
-    // A single server starts a new epoch by itself and takes nothing back.
+    // A single server starts a new epoch by itself and never rolls back a transaction.
     const alone = world.file.masters.length === 1
     if (!alone && zxid >> 32n === exactAt >> 32n) await committed(world, from, exactAt)
     const known = alone || zxid >> 32n === exactAt >> 32n
@@ -116,7 +122,7 @@ interface Copying extends ChosenSource, ArchiveOptions {
 /** Keeping a small copy in memory costs less than fetching it twice. */
 const smallCopyBytes = 16 * 1024 * 1024
 
-/** `ask` runs once the copy is known to be exact, and may refuse it. */
+/** Decodes the copy while it is streamed. `ask` runs once the copy is known to be exact, and may reject it. */
 function read(
   world: World,
   stdout: AsyncIterable<Uint8Array>,
@@ -155,8 +161,8 @@ function read(
 const commitTimeoutMs = 10_000
 
 /**
- * The end of one server's log may hold proposals that a new leader takes back. Once the server
- * itself reports this zxid in the same epoch, it was committed.
+ * Waits until the server reports `exactAt` in the same epoch, which proves that it was committed. The end of one
+ * server's log may hold proposals that a new leader rolls back.
  */
 async function committed(world: World, node: NodeName, exactAt: bigint): Promise<void> {
   const until = performance.now() + commitTimeoutMs

@@ -21,12 +21,12 @@ import type { NodeName } from '../../plan/types.ts'
 
 export interface ChosenSource {
   readonly from: NodeName
-  /** For the object's content in the manifest. */
+  /** Fields to add to the object's content in the manifest. */
   readonly marks: { readonly noMajority?: true; readonly oddMembers?: NodeName[] }
 }
 
 interface EarlierTries {
-  /** Members whose files made a wrong tree, or none. */
+  /** Members whose files produced a wrong tree, or no tree at all. */
   readonly rejected: Set<NodeName>
   readonly warnings: Set<string>
 }
@@ -39,10 +39,16 @@ function getEarlierTries({ hosts }: World): EarlierTries {
   return tries
 }
 
-/** The next try prefers others, and first finds out whose tree is the right one. */
+/**
+ * Marks a member as a bad source. The next attempt prefers other members, and first finds out which ones have the right
+ * tree.
+ */
 export const rejectSource = (world: World, name: NodeName): void => void getEarlierTries(world).rejected.add(name)
 
-/** The plan may be days old, so the members are compared now. @param witnesses those to compare */
+/**
+ * Chooses the member to copy from. The members are compared again, because the plan may be days old.
+ * @param witnesses the members to compare
+ */
 export async function chooseSource(
   world: World,
   { from: planned, orElse = [] }: Pick<PlannedObject, 'from' | 'orElse'>,
@@ -51,7 +57,7 @@ export async function chooseSource(
 ): Promise<ChosenSource> {
   if (witnesses.length < 2) return { from: planned, marks: {} }
   const { rejected } = getEarlierTries(world)
-  // In the order of the cluster file, so that each try has the same words.
+  // Use the order of the cluster file, so that every attempt produces the same message.
   const names = world.file.masters.flatMap(({ name }) => (witnesses.includes(name) ? [name] : []))
   const compared = await (rejected.size > 0 ? compareMembersDeeply : compareMemberCounts)(world, names, signal)
   const from = sortByTrust([planned, ...orElse], compared).find(name => !rejected.has(name)) ?? planned
@@ -62,7 +68,7 @@ export async function chooseSource(
   return { from, marks: { ...(!isOfMajority && { noMajority: true }), ...(oddMembers.length > 0 && { oddMembers }) } }
 }
 
-/** Also at night: the backup is good, but somebody has to repair the member. */
+/** Warns even in scheduled backups: the backup is good, but somebody has to repair the member. */
 function warnOnce(world: World, compared: ComparedMembers): void {
   const { warnings } = getEarlierTries(world)
   const advice = adviseOnDisagreement(compared, compared.leader)

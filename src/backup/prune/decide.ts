@@ -1,4 +1,4 @@
-// Decides which backups stay: by your rules, and beyond them. `prune` and `copy` both ask here. Pure.
+// Decides which backups to keep, by the retention rules and by built-in protections. Used by `prune` and `copy`. Pure.
 import type { RetentionRules } from '../../plan/actions.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { oldestFirst } from '../../store/order.ts'
@@ -12,13 +12,16 @@ export interface PruneRules extends RetentionRules {
 }
 
 export interface Decided {
-  /** For the good backups, oldest first. No rule counts the others, and only you can remove them. */
+  /**
+   * A decision for each good backup, oldest first. The rules ignore the other backups, and only the operator can remove
+   * them.
+   */
   readonly decisions: readonly RetentionDecision[]
-  /** These must be read back before another one is deleted. */
+  /** Kept backups that must be read back successfully before any other backup is deleted. */
   readonly reliedOn: readonly AssessedBackup[]
 }
 
-/** @param unreadable names of backups that could not be read back */
+/** Decides for each good backup whether it is kept. @param unreadable names of backups that could not be read back */
 export function decideRetention(
   backups: readonly AssessedBackup[],
   rules: PruneRules,
@@ -30,7 +33,7 @@ export function decideRetention(
   const decisions = new Map(applyRetention(good, rules).map(decision => [decision.backup, decision]))
   const reliedOn = new Set<AssessedBackup>()
 
-  /** True if nothing else has kept it so far. */
+  /** Marks a backup as kept. Returns true if it was not kept before. */
   const keep = (backup: string, because: string): boolean => {
     const isNew = decisions.get(backup)?.isKept === false
     if (isNew) decisions.set(backup, { backup, isKept: true, because })
@@ -54,7 +57,10 @@ export function decideRetention(
   return { decisions: [...decisions.values()], reliedOn: [...reliedOn] }
 }
 
-/** Up to the first that can be read. Two archived ones are enough: else Glacier would end all pruning. */
+/**
+ * Returns the candidates up to and including the first readable one. Stops after two archived ones, or else Glacier
+ * would block all pruning.
+ */
 function holdersAmong(
   candidates: readonly AssessedBackup[],
   unreadable: ReadonlySet<string>,

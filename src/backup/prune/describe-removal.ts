@@ -1,4 +1,4 @@
-// Says what a store would lose with one of its backups. Pure.
+// Describes what a store would lose if one of its backups were removed. Pure.
 
 import { listAll } from '../../base/text/list-some.ts'
 import { mayRestore } from '../../store/assessment.ts'
@@ -8,7 +8,10 @@ import { restoreNames } from '../read/restorable-text.ts'
 import { findWaysBackFromUpgrades } from './upgrades.ts'
 import { findWaysBack } from './ways-back.ts'
 
-/** Sentences; none if other backups do as well. @param assessed all of the store, oldest first */
+/**
+ * Returns warnings about removing the backup, or none if other backups can replace it.
+ * @param assessed all backups in the store, oldest first
+ */
 export function describeRemoval(
   removed: AssessedBackup,
   assessed: readonly AssessedBackup[],
@@ -24,7 +27,8 @@ export function describeRemoval(
   const lost = everyWhat.filter(what => mayRestore(removed, what) && !others.some(one => mayRestore(one, what)))
   if (lost.length > 0)
     return [...newest, `${last} no other good backup restores ${listAll(lost.map(what => restoreNames[what]))}.`]
-  // The newest one is the best way back of nearly every kind.
+  // The newest backup is the best candidate for nearly every restore point, so warn about it only if it is the sole
+  // candidate.
   const way = [...findWaysBackFromUpgrades(assessed, now), ...findWaysBack(good, shrinkLimit)].find(
     ({ candidates }) => candidates[0] === removed && (newest.length === 0 || candidates.length === 1),
   )

@@ -19,7 +19,7 @@ export const discardUploads: Does<'discard-uploads'> = {
   },
 }
 
-/** Unfinished uploads outside of incomplete backups: retried parts, or verification records. */
+/** Returns the unfinished uploads that are not part of an incomplete backup: retried parts, or verification records. */
 export async function strayUploads(
   store: Store,
   cluster: Cluster,
@@ -31,7 +31,7 @@ export async function strayUploads(
   )
 }
 
-/** Only those that the plan names, if nothing was written to them since. */
+/** Returns the uploads that the plan names and that have not been written to since. */
 async function old({ keys, olderThan, store: meant }: ActionOf<'discard-uploads'>, world: World) {
   const store = await plannedStore(world, meant)
   const all = await gathered(store.unfinished(`${world.file.cluster.name}/`))

@@ -14,7 +14,10 @@ import { chosenName } from '../read/find-backup.ts'
 import { backupText } from '../read/report.ts'
 import { describeRemoval } from './describe-removal.ts'
 
-/** `preview` describes the backup to remove; `warning` is empty if others do as well. @throws DcosctlError CHECK_FAILED, REFUSED */
+/**
+ * Plans the removal of one backup. `preview` describes it, and `warning` is empty if other backups can replace it.
+ * @throws DcosctlError CHECK_FAILED, REFUSED
+ */
 export async function planRemove(
   world: World,
   named: string,

@@ -26,10 +26,10 @@ import type { RetentionDecision } from './retention.ts'
 
 export interface PrunePlan {
   readonly plan: DcosPlan
-  /** Oldest first. Backups that the store itself locks count as kept. */
+  /** A decision for each backup, oldest first. Backups under the store's own object lock count as kept. */
   readonly decisions: readonly RetentionDecision[]
   readonly takenAt: ReadonlyMap<string, Date>
-  /** Those to delete whose days are over by this host's clock, but perhaps not by the store's. */
+  /** Backups to delete whose protection has expired by this host's clock, but perhaps not by the store's. */
   readonly inDoubt: ReadonlySet<string>
 }
 
@@ -91,7 +91,10 @@ export async function planPrune(world: World, now: Date): Promise<PrunePlan> {
   return { plan, decisions, takenAt, inDoubt: new Set(inDoubt) }
 }
 
-/** Asking the store for the time writes to it. A listing shows only that its clock has passed that of the last write. */
+/**
+ * Returns the backups that would be kept at the time of the store's last write. Reading the store's clock needs a
+ * write, and a listing shows only that its clock has passed that time.
+ */
 function keptAtLastWrite({ assessed }: Backups, rules: PruneRules, now: Date): ReadonlySet<string> {
   const lastWriteMs = assessed.reduce((last, { written }) => Math.max(last, written.getTime()), 0)
   if (lastWriteMs >= now.getTime()) return new Set()
@@ -102,7 +105,7 @@ function keptAtLastWrite({ assessed }: Backups, rules: PruneRules, now: Date): R
 const hiddenLocks =
   'Whether backups are locked is unknown: allow s3:GetObjectRetention, or set objectLock in the cluster file. A locked backup that is deleted stays as an old version'
 
-/** Object locks are known before, by asking for the manifest. */
+/** Marks locked backups as kept. A backup's object lock is detected in advance, by querying its manifest. */
 async function respectObjectLocks(
   { file }: World,
   store: Store,
@@ -123,7 +126,7 @@ async function respectObjectLocks(
 function notesOnKept({ assessed, damaged, foreign, archived }: Backups): readonly string[] {
   const notCounted = assessed.flatMap(({ backup, problem }) => (problem ? { backup, ...problem } : []))
   const newestGood = assessed.findLast(({ problem }) => !problem)
-  // One that restores may be the best there is, until a good backup has followed it.
+  // A flawed but restorable backup may be the best available until a newer good backup exists.
   const areReplaced =
     newestGood && assessed.every(one => !isFlawedButRestorable(one) || oldestFirst(newestGood, one) > 0)
   return notes(

@@ -1,4 +1,5 @@
-// Decides again right before a backup is deleted, and reads back the backups that the decision relies on.
+// Repeats the retention decision right before a backup is deleted, and reads back the backups that the decision relies
+// on.
 import { because } from '../../base/errors.ts'
 import { listSome } from '../../base/text/list-some.ts'
 import type { World } from '../../cluster/context/world.ts'
@@ -16,7 +17,7 @@ import { decideRetention, type PruneRules } from './decide.ts'
 
 type ReadBack = { readonly is: 'intact' } | { readonly is: 'damaged' | 'unreadable' | 'gone'; readonly why: string }
 
-/** What one prune has learned of one store. */
+/** Everything that one prune has read from one store so far. */
 interface Memory {
   readonly known: KnownBackups
   readonly readBacks: Map<string, ReadBack>
@@ -37,7 +38,10 @@ export const pruneRulesOf = ({ file }: Pick<World, 'file'>, rules: RetentionRule
   shrinkLimit: file.checks.limits[shrinking.id],
 })
 
-/** Undefined if it may be deleted. @throws StoreError if the store does not answer */
+/**
+ * Returns the reason to keep the backup, or undefined if it may be deleted.
+ * @throws StoreError if the store does not answer
+ */
 export async function whyKept(
   world: World,
   store: Store,
@@ -71,7 +75,8 @@ export async function whyKept(
 
   const reason = await whyKeptAt(new Date())
   if (reason !== undefined) return reason
-  // This host's clock may be ahead. Asking the store for the time writes to it, so ask only if that could keep it.
+  // This host's clock may be ahead of the store's. Reading the store's clock needs a write, so do it only if an earlier
+  // time could keep the backup.
   if (decide(new Date(0), result => result?.is !== 'intact').reason === undefined) return undefined
   memory.storeTime ??= readStoreClock(store)
   const byStore = await whyKeptAt((await memory.storeTime) ?? new Date())

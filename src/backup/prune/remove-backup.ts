@@ -1,4 +1,4 @@
-// Removes a backup: one that no rule keeps, after applying the rules again, or one that you have named.
+// Removes a backup: either one that the rules, applied again, don't keep, or one that the operator named.
 
 import { Failed } from '../../base/errors.ts'
 import type { Does } from '../../cluster/context/does.ts'
@@ -29,7 +29,7 @@ export const removeBackup: Does<'remove-backup'> = {
       const kept = await whyKept(world, store, { backup, rules }, say)
       if (kept !== undefined) return `not deleted after all: ${kept}`
     } else if (!seen.missing) throw new Failed(`${backup} is not deleted: ${seen.problem}`)
-    // If the manifest is gone, its removal had begun before, here or elsewhere.
+    // If the manifest is already gone, an earlier removal, here or on another host, was left unfinished.
     return removeUnlessKept(store, cluster, backup)
   },
 }

@@ -1,11 +1,14 @@
-// Removes the folder of a backup, unless the store itself keeps it.
+// Removes the folder of a backup, unless the store itself protects it from deletion.
 import { sayBytes } from '../../base/text/bytes.ts'
 import { backupFolder, deleteBackup, keptByStore } from '../../store/backup-folder.ts'
 import type { Cluster } from '../../store/backups.ts'
 import { gathered } from '../../store/bytes.ts'
 import type { Store } from '../../store/store.ts'
 
-/** Returns what was removed, or why nothing was. `bytes`: with unfinished uploads. */
+/**
+ * Returns a summary of what was removed, or the reason why nothing was. `bytes` is the size including unfinished
+ * uploads.
+ */
 export async function removeUnlessKept(
   store: Store,
   cluster: Cluster,

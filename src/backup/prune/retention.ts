@@ -5,13 +5,13 @@ import { type Dated, oldestFirst } from '../../store/order.ts'
 export interface RetentionDecision {
   readonly backup: string
   readonly isKept: boolean
-  /** The rules that keep it or, if none does, why not. */
+  /** The rules that keep the backup or, if none does, the reason why not. */
   readonly because: string
 }
 
 /**
- * Returns the oldest first. Removing a backup that isn't kept changes nothing for the others, so
- * prunes can be interrupted, repeated and run side by side.
+ * Returns a decision for each backup, oldest first. Removing a backup that isn't kept doesn't change the other
+ * decisions, so prunes can be interrupted, repeated and run concurrently.
  * @param counted backups that are known to be good
  */
 export function applyRetention(
@@ -33,7 +33,7 @@ export function applyRetention(
     .toReversed()
 }
 
-/** Called once for each backup, newest first. Says nothing if its rule is not used. */
+/** A rule is called once for each backup, newest first. It returns an empty object if it is not configured. */
 type RetentionRule = (takenAt: Date) => { readonly keeps?: string; readonly not?: string }
 
 function last(wanted: number): RetentionRule {
@@ -67,7 +67,7 @@ function periods(zone: string) {
   ] as const
 }
 
-/** `2026-11-20` */
+/** Returns a function that formats a date in the given time zone, such as `2026-11-20`. */
 function dayIn(zone: string): (takenAt: Date) => string {
   const format = new Intl.DateTimeFormat('en-US', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })
   return takenAt => {

@@ -1,4 +1,4 @@
-// Finds the backups from before upgrades, and until when they are kept. Pure.
+// Finds the backups taken before upgrades, and how long they must be kept. Pure.
 import { mayRestore } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
 import { lacksMaster } from '../../store/gaps.ts'
@@ -10,11 +10,17 @@ import type { WayBack } from './ways-back.ts'
 const daysKeptAfterUpgrade = 30
 
 export interface WayBackFromUpgrade extends WayBack {
-  /** The first backup afterwards with all masters on one version. The days count from it, so it must stay as long. */
+  /**
+   * The first later backup with all masters on one version. The retention period counts from that backup, so it must be
+   * kept just as long.
+   */
   readonly settledBy: string | undefined
 }
 
-/** @param assessed oldest first. A damaged backup still shows that there was an upgrade. */
+/**
+ * Returns a restore point for each recent upgrade.
+ * @param assessed all backups, oldest first; even a damaged one shows that there was an upgrade
+ */
 export function findWaysBackFromUpgrades(
   assessed: readonly AssessedBackup[],
   now: Date,

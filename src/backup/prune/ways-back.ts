@@ -1,4 +1,4 @@
-// The ways back that no retention rule may take away. Pure.
+// Finds the restore points that must survive a prune, whatever the retention rules say. Pure.
 
 import { mayRestore, restorableFrom } from '../../store/assessment.ts'
 import type { AssessedBackup } from '../../store/catalog.ts'
@@ -10,11 +10,13 @@ import { restoreNames } from '../read/restorable-text.ts'
 
 export interface WayBack {
   readonly because: string
-  /** Good backups that would do, the best first. The next one takes over if that can't be read back. */
+  /**
+   * The good backups that can serve as this restore point, best first. If one can't be read back, the next takes over.
+   */
   readonly candidates: readonly AssessedBackup[]
 }
 
-/** @param good oldest first */
+/** Returns the restore points to protect. @param good the good backups, oldest first */
 export function findWaysBack(good: readonly AssessedBackup[], shrinkLimit: number | undefined): readonly WayBack[] {
   const newestFirst = good.toReversed()
   return [
@@ -40,11 +42,11 @@ const forEachRestore = (newestFirst: readonly AssessedBackup[]): readonly WayBac
   })
 
 function forEachPart(newestFirst: readonly AssessedBackup[]): readonly WayBack[] {
-  // If the newest lacks nothing, a master that it does not have has left the cluster.
+  // Track files per master only if the newest backup has gaps. Otherwise a master that it lacks has left the cluster.
   const byMaster = (newestFirst[0]?.gaps.length ?? 0) > 0
   const partOf = (object: BackupObject): string => {
     if (byMaster && hasKind(object, 'node-files')) return `files of ${object.content.from}`
-    // The files have all that the API shows.
+    // ZooKeeper's files contain everything that a copy through the API does, so both count as one part.
     return hasKind(object, 'zookeeper-files') || hasKind(object, 'zookeeper-znodes') ? 'ZooKeeper' : object.content.kind
   }
   const parts = newestFirst.flatMap(one => [...new Set(one.manifest.objects.map(partOf))].map(part => ({ part, one })))
@@ -69,7 +71,9 @@ function beforeLosses(good: readonly AssessedBackup[], shrinkLimit: number | und
   })
 }
 
-/** If every clock was wrong, only ZooKeeper still knows which backup came last. */
+/**
+ * Protects the backup with the highest zxid. If every clock was wrong, only the zxid shows which backup is the newest.
+ */
 function withNewestState(newestFirst: readonly AssessedBackup[]): WayBack {
   const zxidOf = ({ manifest }: AssessedBackup) => zxidIn(manifest) ?? -1n
   return {

@@ -9,7 +9,10 @@ import { type DeletedBackupsHint, findDeletedBackupsHint } from '../../store/del
 import type { Manifest } from '../../store/manifest.ts'
 import type { Store } from '../../store/store.ts'
 
-/** `latest`, or no name, means the newest, good or not. @throws DcosctlError CHECK_FAILED if there is none */
+/**
+ * Returns the backup's name. `latest`, or no name, means the newest backup, even if it is not good.
+ * @throws DcosctlError CHECK_FAILED if there is none
+ */
 export async function chosenName(world: WithStore, named: string | undefined, listed?: Catalog): Promise<string> {
   if (named !== undefined && named !== 'latest') return named
   const newest = await findNewest(listed ?? (await catalogOf(world)))
@@ -25,7 +28,10 @@ export const noBackup = (store: Store, cluster: Cluster, hint?: DeletedBackupsHi
     next: [...(hint ? [hint.next] : []), 'take a backup:  dcosctl backup'],
   })
 
-/** Does not list the store for a backup that is named. @throws DcosctlError CHECK_FAILED if it is missing, damaged or from another cluster */
+/**
+ * Returns a backup's manifest. If a name is given, the store is not listed.
+ * @throws DcosctlError CHECK_FAILED if the backup is missing, damaged or from another cluster
+ */
 export async function readableBackup(world: WithStore, named: string | undefined): Promise<Manifest> {
   const [store, { cluster }] = [await world.store(), world.file]
   const backup = await chosenName(world, named)
@@ -37,13 +43,13 @@ export async function readableBackup(world: WithStore, named: string | undefined
   return seen.manifest
 }
 
-/** With all that the store knows about it. @throws as `readableBackup` */
+/** Returns a backup with everything that the store records about it. @throws the same errors as `readableBackup` */
 export async function assessedBackup(world: WithStore, named: string | undefined): Promise<AssessedBackup> {
   const catalog = await catalogOf(world)
   const backup = await chosenName(world, named, catalog)
   const entry = await catalog.get(backup)
   if (entry?.is === 'whole') return entry
-  await readableBackup(world, backup) // It says what is wrong.
+  await readableBackup(world, backup) // Called only to throw the specific error.
   throw unusable(await world.store(), `${backup}: the store does not list its manifest.`)
 }
 

@@ -14,17 +14,17 @@ import { type Dated, oldestFirst } from '../../store/order.ts'
 import { hasObject, wasRemoved } from '../../store/removed.ts'
 
 export interface Located {
-  /** What was typed, or the name that `latest` stands for. */
+  /** The name as given, or the name that `latest` resolved to. */
   readonly backup: string
-  /** Undefined for the main store, unless it was named. */
+  /** The store to read from. Undefined means the main store, when no store was named. */
   readonly store: string | undefined
   /** Another store was chosen because the main one does not answer. */
   readonly isMainDown?: boolean
 }
 
 /**
- * The main store, unless it lacks that backup, or another one has a newer good one. Says on stderr if it is another.
- * What was removed from the main store on purpose is not taken from elsewhere.
+ * Chooses the main store, unless it lacks the backup or another store has a newer good one. Prints a note on stderr if
+ * it chooses another store. A backup that was deliberately removed from the main store is not taken from elsewhere.
  */
 export async function locateBackup(world: WithStore, backup = 'latest', store?: string): Promise<Located> {
   if (store !== undefined || copyNames(world).length === 0) return { backup, store }

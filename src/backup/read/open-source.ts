@@ -11,7 +11,7 @@ import { openObject } from '../../store/open-object.ts'
 
 export interface OpenedSource {
   readonly object: BackupObject
-  /** Reads from the store each time. @throws StoreError at the end if the bytes were changed */
+  /** Streams the object from the store, again on every call. @throws StoreError at the end if the bytes were changed */
   plain(): AsyncIterable<Uint8Array>
 }
 

@@ -15,7 +15,10 @@ export interface Pinned<K extends Content['kind']> {
   readonly object: ObjectOf<K>
 }
 
-/** @throws DcosctlError REFUSED if there is none, USAGE if an identity is missing */
+/**
+ * Pins every object of the given kind.
+ * @throws DcosctlError REFUSED if there is none, USAGE if an identity is missing
+ */
 export function pinnedAll<K extends Content['kind']>(
   store: string,
   manifest: Manifest,
@@ -32,8 +35,8 @@ export function pinnedAll<K extends Content['kind']>(
 }
 
 /**
- * `name` has no ending for compression or encryption, e.g. `marathon/groups.json`.
- * @throws as `pinnedAll`
+ * Pins one object. `name` has no compression or encryption suffix, e.g. `marathon/groups.json`.
+ * @throws the same errors as `pinnedAll`
  */
 export function pinnedNamed(store: string, manifest: Manifest, name: string, options: IdentityOption): BackupSource {
   const { backup, objects, absent } = manifest
@@ -57,7 +60,8 @@ const sourceOf = (store: string, manifest: Manifest, object: BackupObject, optio
 })
 
 /**
- * An absolute path, for a resume from another folder. @throws DcosctlError USAGE if none is named
+ * Returns the identity file as an absolute path, so that a run can be resumed from another folder.
+ * @throws DcosctlError USAGE if the object is encrypted and no identity is given
  */
 function identityFrom(object: string, { identity }: IdentityOption): string | null {
   if (!object.endsWith('.age')) return null
@@ -65,7 +69,7 @@ function identityFrom(object: string, { identity }: IdentityOption): string | nu
   throw wrongUsage(`${object} is encrypted. Pass the age identity file that decrypts it.`, 'with:  --identity FILE')
 }
 
-/** The first of its kind. @throws as `pinnedAll` */
+/** Pins the first object of the given kind. @throws the same errors as `pinnedAll` */
 export const pinned = <K extends Content['kind']>(
   store: string,
   manifest: Manifest,

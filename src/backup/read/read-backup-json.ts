@@ -15,7 +15,7 @@ export function readBackupJson(world: World, source: BackupSource): Promise<unkn
   if (before) return before
   const parsed = parse(world, source)
   known.set(source.sha256, parsed)
-  parsed.catch(() => known.delete(source.sha256)) // The next step tries again.
+  parsed.catch(() => known.delete(source.sha256)) // Don't cache a failure, so that the next step tries again.
   return parsed
 }
 

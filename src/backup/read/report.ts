@@ -16,15 +16,15 @@ import { saySigned } from '../../store/signed.ts'
 import { failedObjects, highestOf } from '../../store/verified-after.ts'
 import { explainRestoresCell, restoresCell, sayIncompleteLogs, sayRestorable } from './restorable-text.ts'
 
-/** How far it was verified when it was taken. */
+/** Returns the level to which the backup was verified when it was taken. */
 const levelOf = ({ levels }: Manifest): string => (levels.stored ? 'stored' : 'decoded')
 
-/** What later verifications found; undefined if there were none. */
+/** Summarizes the result of later verifications. Returns undefined if there were none. */
 function latestVerification(backup: AssessedBackup): string | undefined {
   const { verified, verification } = backup
   if (!verified) return undefined
   const { failed, signed } = verified
-  // Signing a backup of 0.1 does not sign what was recorded about it.
+  // Signing a backup from version 0.1 does not sign its verification record.
   const doubt = signed.by === 'nobody' ? ' (unsigned record)' : ", signed by somebody you don't trust"
   const who = signed.by === 'trusted' ? '' : doubt
   if (verification?.failed && isFlawedButRestorable(backup)) return `data intact ${verification.failed.at.slice(0, 10)}`
@@ -37,7 +37,7 @@ const twoDays = 2 * 24 * 3600 * 1000
 
 const bytesOf = ({ objects }: Manifest): number => objects.reduce((sum, { bytes }) => sum + bytes, 0)
 
-/** The same fields in every command. */
+/** Returns the JSON fields that describe a backup's assessment, identical in every command. */
 export const assessmentJson = ({ problem, damaged, restores, takenAt, misdated }: Assessment) => ({
   restores,
   isGood: problem === undefined,
@@ -47,7 +47,7 @@ export const assessmentJson = ({ problem, damaged, restores, takenAt, misdated }
   ...(misdated && { misdated }),
 })
 
-/** Damage and wrong clocks. Signatures have lines of their own. */
+/** Returns lines about damage and wrong clocks. Signatures are reported separately. */
 function sayProblems(assessed: AssessedBackup): readonly string[] {
   const { backup, problem, misdated, finished } = assessed
   const lines = [
@@ -62,7 +62,10 @@ function sayProblems(assessed: AssessedBackup): readonly string[] {
   return lines.map((line, at) => (at === lines.length - 1 ? line + stillRestores : line))
 }
 
-/** Of the newest backup only: a clock that was set right since is no news. */
+/**
+ * Warns if the store's clock was behind. Only the newest backup is checked, because the clock may have been fixed since
+ * the older ones.
+ */
 function sayStoreClock(newest: AssessedBackup | undefined): readonly string[] {
   if (!newest || newest.misdated || !isAheadOfStore(newest)) return []
   const behind = ageOf(newest.written, newest.takenAt, 1)
@@ -71,7 +74,7 @@ function sayStoreClock(newest: AssessedBackup | undefined): readonly string[] {
 
 const maxNamed = 3
 
-/** Each reason once, with the backups that it is about. */
+/** Returns one line per restore limitation, with the backups that it affects. */
 function limitLines(assessed: readonly AssessedBackup[]): readonly string[] {
   const notes = assessed.flatMap((one, row) =>
     explainRestoresCell(one).map(reason => ({ reason, row, name: one.backup })),
@@ -120,13 +123,13 @@ export function backupTable({ assessed, archived, damaged, foreign, leftovers }:
   return [head, ...lines.flatMap(foldText)].join('\n')
 }
 
-/** Older backups don't name their keys. */
+/** Older backups don't record the keys that they were encrypted for. */
 function sayRecipients({ objects }: Manifest): string {
   const keys = objects.flatMap(({ content }) => (content.kind === 'cluster-file' ? (content.recipients ?? []) : []))
   return keys.length > 0 ? `encrypted for ${keys.join(', ')}` : 'encrypted with age'
 }
 
-/** One line for each signer; untrusted ones come with the names of their backups. */
+/** Returns one line per signer. Lines for untrusted signers also name their backups. */
 function signerLines(assessed: readonly AssessedBackup[]): readonly string[] {
   const bySaying = Map.groupBy(assessed, ({ signed }) => saySigned(signed))
   return [...bySaying].flatMap(([says, backups]) => {
@@ -167,7 +170,7 @@ export function backupText(assessed: AssessedBackup): string {
   ].join('\n')
 }
 
-/** Whether the line "Damaged" says all that the record of the verification does. */
+/** True if the "Damaged" line already says everything that the verification record does. */
 function isSaidAsProblem({ verification, signed, lost, manifest }: AssessedBackup): boolean {
   if (!verification?.failed || signed.by === 'bad-signature') return false
   const failed = failedObjects(verification.failed.why, manifest)
@@ -188,7 +191,7 @@ function verifiedLines(assessed: AssessedBackup): readonly string[] {
   ]
 }
 
-/** What you need to know first in a restore. */
+/** Returns the facts about an object that matter most in a restore. */
 function facts(content: Content): readonly string[] {
   if (content.kind === 'zookeeper-files') {
     const { from, exactAt, serverVersion, committed = 'yes' } = content

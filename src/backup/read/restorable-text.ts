@@ -1,4 +1,4 @@
-// Says what a backup can restore, in sentences and in a table cell.
+// Describes what a backup can restore, as sentences and as a table cell.
 
 import { listAll, listSome } from '../../base/text/list-some.ts'
 import { capitalized, oneLine } from '../../base/text/one-line.ts'
@@ -23,7 +23,7 @@ export const restoreNames: { readonly [W in What]: string } = {
   metronome: 'Metronome jobs',
 }
 
-/** One sentence for each reason why something can't be restored, or only on a condition. */
+/** Returns one sentence for each reason why something can't be restored, or only under a condition. */
 export function sayLimits(all: Restores): readonly string[] {
   const limits = all.flatMap(one => limitsOf(one).map(limit => ({ limit, name: restoreNames[one.what] })))
   return [...Map.groupBy(limits, ({ limit }) => limit)].map(
@@ -57,18 +57,20 @@ export function sayRestorable({ restores, problem }: Assessment): readonly strin
     : [...limits, 'Everything else in it can be restored.']
 }
 
-/** `all`, `parts`, `nothing`, or the DC/OS version that it can be restored into if no master answers. */
+/**
+ * Returns `all`, `parts`, `nothing` or, if no master answers, the DC/OS version that the backup can be restored into.
+ */
 export function restoresCell(backup: Assessment & Evidence): string {
   const { manifest, restores, damaged, gaps } = backup
   if (restores.every(({ can }) => can === 'no' || can === 'absent')) return 'nothing'
   if (damaged.length > 0 || (gaps.length > 0 && !membersIn(manifest))) return 'parts'
-  // Not every DC/OS has Metronome: if it has, that is a gap.
+  // Ignore Metronome here, because not every DC/OS has it. If it is installed but not backed up, that is already a gap.
   const needed = restores.filter(({ what }) => what !== 'metronome')
   if (needed.some(({ can, but }) => can === 'no' || can === 'absent' || but !== undefined)) return 'parts'
   return needed.every(({ can }) => can === 'yes') ? 'all' : versionsIn(manifest).join(', ') || '?'
 }
 
-/** A line for each reason why the cell is not `all`. Gaps have lines of their own. */
+/** Returns a line for each reason why the "restores" column is not `all`. Gaps are reported separately. */
 export function explainRestoresCell(backup: Assessment & Evidence): readonly string[] {
   const { manifest, restores, damaged } = backup
   const cell = restoresCell(backup)
@@ -79,13 +81,16 @@ export function explainRestoresCell(backup: Assessment & Evidence): readonly str
   return [...sayLimits(restores), ...(cell === 'parts' && others.length > 0 ? [beside] : [])]
 }
 
-/** What is wrong with the replicated logs, whatever the masters run now; usually nothing. */
+/**
+ * Describes problems with the backup's replicated logs, regardless of the version that the masters run now. Usually
+ * empty.
+ */
 export const sayLogs = (backup: Pick<Manifest, 'objects'>): readonly string[] => [
   ...sayLimits([{ what: 'replicated-log', ...restorableLogs(backup) }]),
   ...sayIncompleteLogs(backup),
 ]
 
-/** What somebody should hear of a new backup, although it is complete. */
+/** Returns the warnings that the operator should see about a new backup, even though it is complete. */
 export function sayFlaws(backup: Manifest): readonly string[] {
   if (!membersIn(backup)) return sayLogs(backup)
   const isAtRest = backup.objects.some(({ content }) => content.kind === 'zookeeper-files' && content.atRest === true)

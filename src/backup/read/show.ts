@@ -1,4 +1,4 @@
-// Answers `backup show`.
+// Implements `backup show`.
 
 import type { World } from '../../cluster/context/world.ts'
 import { assessBackup } from '../../store/assessment.ts'

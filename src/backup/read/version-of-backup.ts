@@ -8,7 +8,10 @@ import { versionsIn } from '../../store/restorable.ts'
 import { damagedAmong } from '../../store/verify-backup.ts'
 import { readNodeFiles } from '../objects/node-files.ts'
 
-/** From a master's files if the manifest is too old. Empty if these can't be read either. */
+/**
+ * Returns the DC/OS versions in the manifest or, if it is too old to have them, in a master's files. Empty if those
+ * can't be read either.
+ */
 export async function versionsOfBackup(
   world: World,
   manifest: Manifest,

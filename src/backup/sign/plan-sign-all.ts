@@ -1,4 +1,4 @@
-// Plans `backup sign --all`: vouches for the backups that were taken before there were signatures.
+// Plans `backup sign --all`, which signs the backups that were taken before signatures existed.
 
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -27,8 +27,8 @@ export interface SignAllOptions {
 }
 
 /**
- * Verifies every unsigned backup, and tells how each differs from the next signed one, else from the cluster: whoever
- * can write to the store could have replaced them. Writes nothing.
+ * Verifies every unsigned backup, and reports how each differs from the next signed one, or else from the cluster.
+ * Anyone with write access to the store could have replaced them. Writes nothing.
  * @returns undefined if there is nothing to sign
  */
 export async function planSignAll(
@@ -60,10 +60,13 @@ export async function planSignAll(
   return signBackupsPlan({ store: store.where, cluster, by: whoami().user, reason }, backups)
 }
 
-/** Where open DC/OS keeps who may log in (dcos/dcos packages/dcos-oauth). */
+/** The znode under which open DC/OS stores the users who may log in (dcos/dcos packages/dcos-oauth). */
 const users = '/dcos/users'
 
-/** Says how a backup differs from another one, or from the cluster. What several are compared with is opened once. */
+/**
+ * Returns a function that describes how a backup differs from another one, or from the cluster. Each baseline is opened
+ * only once.
+ */
 function comparer(
   world: World,
   store: Store,
@@ -97,7 +100,7 @@ function comparer(
   }
 }
 
-/** `+` is only in the unsigned backup. */
+/** Lists the differences. `+` marks what exists only in the unsigned backup. */
 async function differences(other: OpenedSnapshot, own: OpenedSnapshot): Promise<readonly string[]> {
   const changes = diffResources(other.resources, own.resources).filter(({ kind }) => kind !== 'Versions')
   const lines = changes.length === 0 ? [] : [...resourceLines(changes, Number.POSITIVE_INFINITY)]

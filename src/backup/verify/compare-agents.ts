@@ -1,4 +1,4 @@
-// Compares the registry in a replicated log with the one that the leading master told.
+// Compares the registry in a replicated log with the one that the leading master reported.
 import { listSome } from '../../base/text/list-some.ts'
 import { parseRegistry } from '../../clients/mesos/registry.ts'
 import type { LogVerdict } from '../../formats/replicated-log/archive.ts'
@@ -20,7 +20,7 @@ export function agentsInLog(object: string, verdicts: readonly LogVerdict[]): Ag
   })
 }
 
-/** `body` is an answer of `/registrar(1)/registry`. @throws ZodError if it is not */
+/** Lists the agents in a response of `/registrar(1)/registry`. @throws ZodError if `body` is not such a response */
 export const agentsInRegistry = (object: string, body: unknown): AgentList => agentsOf(object, parseRegistry(body))
 
 const agentsOf = (object: string, registry: RegistrySummary): AgentList => ({
@@ -30,15 +30,15 @@ const agentsOf = (object: string, registry: RegistrySummary): AgentList => ({
 })
 
 /**
- * What the log lacks besides agents, which come and go. For backups of releases that did not compare the two when they copied
- * the log.
+ * Describes what the log lacks compared with the leader, apart from agents, which come and go. Needed for backups by
+ * releases that did not compare the two while copying the log.
  */
 export const settingsBehind = (log: AgentList, leader: AgentList): string[] =>
   sayBehind(differencesOf(settingsIn(log.registry), settingsIn(leader.registry)))
 
 /**
- * Agents may come and go between two copies. Copies without a common agent are a finding: one is
- * stale or from another cluster.
+ * Compares the agents in two copies. Some may come and go in between, but copies with no agent in common are an error:
+ * one is stale or from another cluster.
  */
 export function compareAgents(log: AgentList, registry: AgentList): { remark?: string; finding?: DamagedObject } {
   const onlyIn = (one: AgentList, other: AgentList) => [...one.agents].filter(([id]) => !other.agents.has(id))

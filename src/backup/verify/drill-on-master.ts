@@ -35,7 +35,7 @@ import {
 } from './trial-restore/scratch-server.ts'
 
 const timeoutMs = 60_000
-/** Bytes of disk, and megabytes of memory beside the heap, that the master keeps. */
+/** The disk space, and the memory beyond the scratch server's heap, that must stay free for the master. */
 const diskLeft = 1024 * 1024 * 1024
 const memoryLeftMb = 512
 
@@ -44,14 +44,14 @@ const lookScript = `set -eu
 df -Pk /var/tmp | awk 'NR == 2 { print $4 }'
 awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo`
 
-/** /var/tmp is on disk, and systemd-tmpfiles empties it in the end. */
+/** Creates the working folder in /var/tmp, which is on disk and which systemd-tmpfiles eventually cleans. */
 const folderScript = `set -eu
 umask 077
 folder=$(mktemp -d /var/tmp/dcosctl-drill.XXXXXXXX)
 for part in snapshot transactions; do mkdir -p "$folder/$part/version-2"; done
 echo "$folder"`
 
-/** $1 unit, $2 user, $3 folder, $4 time limit in seconds, then the command. */
+/** Starts the scratch server. $1: unit, $2: user, $3: folder, $4: time limit in seconds, then the command. */
 const startScript = `set -eu
 unit=$1 user=$2 folder=$3 seconds=$4
 shift 4
@@ -63,7 +63,7 @@ timeout "$seconds" nice -n 19 $idle "$@" </dev/null >"$folder/${logName}" 2>&1
 [ $? -ne 124 ] || rm -rf -- "$folder"/*'
 systemd-run --quiet --unit="$unit" --uid="$user" /bin/sh -c "$run" dcosctl-drill "$folder" "$seconds" "$@" >&2`
 
-/** $1 unit, $2 folder, $3 user. */
+/** Prints `ended` and the log's tail if the server has exited. $1: unit, $2: folder, $3: user. */
 const endedScript = `${switchUserFunctions}
 case $(systemctl show -p ActiveState "$1.service") in
   ActiveState=active|ActiveState=activating|ActiveState=deactivating) exit 0;;
@@ -72,7 +72,7 @@ echo ended
 asUser "$3"
 $as tail -n 40 "$2/${logName}" 2>/dev/null || true`
 
-/** $1 unit, $2 folder, $3 user. */
+/** Stops the server and removes its folder. $1: unit, $2: folder, $3: user. */
 const stopScript = `${switchUserFunctions}
 systemctl stop "$1.service" 2>/dev/null
 systemctl reset-failed "$1.service" 2>/dev/null
@@ -84,7 +84,10 @@ export interface OnMaster extends DrillPlace {
   close(): Promise<void>
 }
 
-/** Sends the files there. @throws DcosctlError REFUSED if memory, disk or ZooKeeper is missing */
+/**
+ * Uploads the files to the master for a trial restore.
+ * @throws DcosctlError REFUSED if memory, disk space or ZooKeeper is missing
+ */
 export async function drillOnMaster(
   world: World,
   node: string,
@@ -126,7 +129,10 @@ export async function drillOnMaster(
   }
 }
 
-/** The java and the jars that it runs. Its user has chosen them, so nobody with sudo runs them. */
+/**
+ * Returns the java binary and jars that the member runs. The member's user chose them, so they must never be run by a
+ * user with sudo.
+ */
 async function serverOfMember(
   world: World,
   node: string,
@@ -136,7 +142,8 @@ async function serverOfMember(
   const { command, folder, user } = process
   const [java = 'java'] = command
   const jars = command.findLast((_, at) => ['-cp', '-classpath', '--class-path'].includes(command[at - 1] ?? ''))
-  // Without its folders: they have the settings of the logger, which would write into the log of the real server.
+  // Keep only the jars. The class path's folders hold the logger's settings, which would write into the real server's
+  // log.
   const classPath = jars
     ?.split(':')
     .filter(part => /(\.jar|\*)$/.test(part))
@@ -177,7 +184,8 @@ async function requireRoom(host: Host, files: UnpackedFiles): Promise<void> {
 }
 
 /**
- * The login user, who can read everything with sudo anyway; for root, the user who runs ZooKeeper.
+ * Returns the login user, who can read everything with sudo anyway. If that is root, returns the user who runs
+ * ZooKeeper.
  */
 async function unprivilegedUser(host: Host, server: ServiceData): Promise<string> {
   const { stdout } = await host.run('id -un', { purpose: 'reading the login user', as: 'login', timeoutMs })

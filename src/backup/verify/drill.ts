@@ -15,9 +15,9 @@ import {
   untilServing,
 } from './trial-restore/scratch-server.ts'
 
-/** This machine, or a master. */
+/** The host where a trial restore runs: this machine or a master. */
 export interface DrillPlace {
-  /** `on this host`, `on m3`. */
+  /** A phrase for messages, such as `on this host` or `on m3`. */
   readonly says: string
   start(order: Omit<StartOrder, 'folder'>): Promise<ScratchServer>
 }
@@ -26,13 +26,16 @@ export interface Drilled extends ServerComparison {
   readonly place: string
   readonly version: string
   readonly zxid: bigint
-  /** Why the server does not serve the state at all; then nothing was compared. */
+  /** The reason why the server does not serve the backup's state at all. If set, nothing was compared. */
   readonly problem?: string
 }
 
 const portTries = 3
 
-/** `progress` gets the number of compared znodes. @throws Error if no server can be started here */
+/**
+ * Runs a trial restore and compares every znode. `progress` receives the number compared so far.
+ * @throws Error if no server can be started
+ */
 export async function drill(
   opened: ZookeeperOpened,
   place: DrillPlace,
@@ -58,8 +61,7 @@ export async function drill(
   try {
     if (zxid !== opened.zxid)
       return { ...nothing, version, zxid, problem: `it serves the state at ${hex(zxid)}, not at ${hex(opened.zxid)}` }
-    // Rules of the version that runs here: the pzxid of parents behind a fuzzy snapshot depends on
-    // it.
+    // Replay with the rules of the running version: the pzxid of parents after a fuzzy snapshot depends on it.
     const rules = version.startsWith('3.4.') ? '3.4' : '3.6'
     const { files, fuzzEnd } = opened
     const inspection = await inspect(files, { rules, fuzzEnd, upTo: opened.zxid })

@@ -18,19 +18,23 @@ export interface OpenedBackup {
   readonly remarks: readonly string[]
   /** Objects that can be decoded but contradict each other. */
   readonly findings: readonly DamagedObject[]
-  /** How replicated logs are older than the leader's registry, by object, if the manifest is too old to say it. */
+  /**
+   * For each replicated log object, what it lacks compared with the leader's registry. Set only if the manifest is too
+   * old to record that.
+   */
   readonly behind: ReadonlyMap<string, string[]>
 }
 
 export interface BackupOpener {
   readonly decode: Decode
-  /** Call it after every object was decoded. */
+  /** Returns the findings. Call this after every object has been decoded. */
   result(): OpenedBackup
 }
 
 /**
- * @param folder for ZooKeeper's files: empty and private; the caller removes it
- * @param clusterId undefined for an ensemble, whose data holds none
+ * Creates a decoder that checks each object against the manifest.
+ * @param folder an empty, private folder for ZooKeeper's files, which the caller removes
+ * @param clusterId undefined for an ensemble, whose data holds no cluster id
  */
 export function backupOpener(folder: string, clusterId: string | undefined): BackupOpener {
   let zookeeper: OpenedBackup['zookeeper']
@@ -91,7 +95,7 @@ export function backupOpener(folder: string, clusterId: string | undefined): Bac
 }
 
 function expectSame(what: string, claimed: unknown, found: unknown): void {
-  // Through JSON, like the manifest.
+  // Round-trip the value through JSON, as the manifest's value was.
   const plain: unknown = JSON.parse(JSON.stringify(found ?? null))
   if (isDeepStrictEqual(plain, claimed)) return
   throw new Failed(`its ${what}: the manifest says ${JSON.stringify(claimed)}, in it is ${JSON.stringify(plain)}`)

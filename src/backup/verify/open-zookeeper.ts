@@ -21,7 +21,10 @@ export interface ZookeeperOpened {
 /** Every DC/OS cluster has these znodes. */
 const always = ['/cluster-id', '/mesos', '/marathon'] as const
 
-/** @throws Error saying which claim is wrong */
+/**
+ * Unpacks and replays ZooKeeper's files, and compares the result with the manifest.
+ * @throws Error that says which value differs
+ */
 export async function openZookeeper(
   plain: AsyncIterable<Uint8Array>,
   folder: string,

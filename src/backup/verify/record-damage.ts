@@ -1,9 +1,13 @@
-// Verifies a backup in which prune or copy has met damage, so that every other command knows.
+// Verifies a backup that prune or copy found damaged, so that the damage is recorded for every other command.
 
 import type { World } from '../../cluster/context/world.ts'
 import type { Store } from '../../store/store.ts'
 
-/** Makes a key if there is none, as `verify` does: an unsigned record counts for nobody. @throws StoreError */
+/**
+ * Verifies the backup and records the result. Like `verify`, it creates a signing key if there is none, because nobody
+ * trusts an unsigned record.
+ * @throws StoreError
+ */
 export async function recordDamage(world: World, store: Store, backup: string): Promise<void> {
   if ((await world.signing.ownOrNewKey()).is !== 'usable') return
   const { verifyOne } = await import('./verify-one.ts')

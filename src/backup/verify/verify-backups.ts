@@ -67,7 +67,10 @@ export function verifyStores(world: World, named: string | undefined, typed: Typ
   })
 }
 
-/** A backup that was never copied is not a damaged one. @throws DcosctlError CHECK_FAILED */
+/**
+ * Reports a backup that was never copied to this store as missing, rather than as damaged.
+ * @throws DcosctlError CHECK_FAILED
+ */
 async function refuseIfNotCopied(world: World, backup: string): Promise<void> {
   const store = await world.store()
   for await (const _ of store.list(backupFolder(world.file.cluster, backup))) return
@@ -81,7 +84,10 @@ async function refuseIfNotCopied(world: World, backup: string): Promise<void> {
   })
 }
 
-/** Damage is an answer, not an error. @throws DcosctlError USAGE, REFUSED, CHECK_FAILED */
+/**
+ * Verifies the selected backups. Damage is reported in the result, not thrown.
+ * @throws DcosctlError USAGE, REFUSED, CHECK_FAILED
+ */
 export async function verifyBackups(world: World, named: string | undefined, flags: VerifyFlags): Promise<Answer> {
   const asked: VerifyRequest = { ...flags, level: levelIn(flags), identity: flags.identity }
   refuseConflictingFlags(world, named, flags, asked.level)
@@ -91,7 +97,7 @@ export async function verifyBackups(world: World, named: string | undefined, fla
   const names = flags.all
     ? oldestVerifiedFirst(await (await catalogOf(world)).all(), asked.level)
     : [await chosenName(world, named)]
-  if (names.length === 0) throw noBackup(store, cluster) // Verifying nothing is no success.
+  if (names.length === 0) throw noBackup(store, cluster) // Having nothing to verify must not count as success.
   const until =
     performance.now() + 1000 * (flags.within === undefined ? Number.POSITIVE_INFINITY : secondsOf(flags.within))
   if (flags.record) await prepareSignature(world, text => toStderr(`${text}\n`))
@@ -184,7 +190,7 @@ function secondsOf(text: string): number {
   throw wrongUsage(`--within ${text} is not a duration such as 90s, 30m or 2h.`)
 }
 
-/** @throws DcosctlError REFUSED during a run; Claimed if nobody continues it */
+/** @throws DcosctlError REFUSED while a run is active; Claimed if a run holds the lock but nobody is continuing it */
 async function refuseDuringRun(world: World): Promise<void> {
   try {
     await refuseWhileBusy(world)

@@ -29,7 +29,7 @@ import { roomFor } from './trial-restore/scratch-server.ts'
 export interface VerifyRequest {
   readonly level: VerifiedLevel
   readonly identity: string | undefined
-  /** A master's name; undefined means this machine. */
+  /** The master to run the drill on. Undefined means this machine. */
   readonly drillOn: string | undefined
   readonly zookeeperHome: string | undefined
   readonly record: boolean
@@ -38,22 +38,25 @@ export interface VerifyRequest {
 export interface VerifiedOne extends Verification {
   /** The highest level that passed; undefined if the bytes themselves are damaged. */
   readonly reached: VerifiedLevel | undefined
-  /** Why it stopped below the requested level although nothing is wrong. */
+  /** The reason why verification stopped below the requested level although nothing is wrong. */
   readonly short: string | undefined
   readonly zookeeper: OpenedBackup['zookeeper']
   readonly remarks: readonly string[]
-  /** Undefined if the manifest can't be read. */
+  /** The signature's status. Undefined if the manifest can't be read. */
   readonly signed: Signed | undefined
   readonly drilled: Drilled | undefined
-  /** Why the result could not be saved. */
+  /** The reason why the result could not be saved in the store. */
   readonly unrecorded: string | undefined
-  /** This result together with earlier ones, whether it is saved or not. */
+  /** This result merged with earlier ones, whether or not it was saved. */
   readonly verification: Verified
 }
 
 export type Say = (text: string) => void
 
-/** @throws DcosctlError USAGE if an identity is needed and missing; StoreError */
+/**
+ * Verifies one backup and, if asked, records the result.
+ * @throws DcosctlError USAGE if an identity is needed and missing; StoreError
+ */
 export async function verifyOne(
   world: World,
   store: Store,
@@ -150,7 +153,7 @@ async function verifyDeep(
   return { ...opened, drilled, findings: differing, reached: reachedOf(differing, 'drilled') }
 }
 
-/** What a manifest of this release says itself. */
+/** Adds the `behind` field, which manifests of this release record themselves, to an older manifest. */
 const withBehind = (manifest: Manifest, behind: OpenedBackup['behind']): Manifest => ({
   ...manifest,
   objects: manifest.objects.map(object => {
@@ -202,7 +205,7 @@ const roomOf = ({ objects }: Manifest): number => {
   return roomFor({ bytes: plain, snapshotBytes: plain })
 }
 
-/** The level that a finding fails. The levels below it passed. */
+/** Returns the verification level that a finding fails. The levels below it passed. */
 function levelOf({ fault }: DamagedObject, asked: VerifiedLevel): VerifiedLevel {
   if (fault === 'differs') return 'drilled'
   if (fault === 'contradicts') return 'opened'
@@ -236,7 +239,10 @@ async function withEarlierResults(
   return verifiedAfter(known, { backup, clusterId: cluster.id, at: new Date().toISOString(), reached, failed })
 }
 
-/** Returns why it could not be saved: a read-only store is no fault of the backup. */
+/**
+ * Saves the result. On failure it returns the reason instead of throwing, because a read-only store is not the backup's
+ * fault.
+ */
 async function record({ file, signing }: World, store: Store, verification: Verified): Promise<string | undefined> {
   try {
     const own = await signing.ownKey()

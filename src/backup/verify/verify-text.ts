@@ -50,7 +50,7 @@ function findingsTable({ findings, drilled }: VerifiedOne): string {
   return more > 0 ? `${shown}\nand ${more} znodes more` : shown
 }
 
-/** Undefined if everything is intact and trusted. */
+/** Returns the error for damaged or untrusted backups, or undefined if all are intact and trusted. */
 export const verificationError = (where: string, all: readonly VerifiedOne[]): DcosctlError | undefined =>
   damageError(where, all) ?? trustError(where, all)
 
@@ -69,7 +69,9 @@ export function damageError(where: string, all: readonly VerifiedOne[]): Dcosctl
   })
 }
 
-/** Anyone who can write to the store can write a backup with matching digests. */
+/**
+ * A trusted signature is required, because anyone who can write to the store can write a backup with matching digests.
+ */
 function trustError(where: string, all: readonly VerifiedOne[]): DcosctlError | undefined {
   const strange = all.flatMap(({ backup, signed }) => (!signed || signed.by === 'trusted' ? [] : [{ backup, signed }]))
   const [first] = strange
@@ -87,7 +89,7 @@ function trustError(where: string, all: readonly VerifiedOne[]): DcosctlError | 
 }
 
 export interface VerifiedAndAssessed extends VerifiedOne {
-  /** Undefined if the manifest can't be read. */
+  /** The backup's assessment. Undefined if the manifest can't be read. */
   readonly assessment: Assessment | undefined
 }
 

@@ -1,11 +1,11 @@
-// Keeps the debug log in the folder of a run. Nothing that goes wrong here reaches the run.
+// Writes the debug log to a run's folder. Errors here never affect the run.
 import { appendFileSync, closeSync, constants, fstatSync, openSync, renameSync, rmSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { recordDebugLog } from '../debug-log.ts'
 import { hasCode, ifThere } from '../errors.ts'
 
-/** Of each of the two files. */
+/** The size limit for each of the two log files. */
 const defaultMaxBytes = 4 * 1024 * 1024
 const flushEveryMs = 1000
 const flushAtLength = 64 * 1024
@@ -14,7 +14,7 @@ const { O_APPEND, O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants
 
 const pathsIn = (folder: string) => ({ older: join(folder, 'debug.log.1'), newer: join(folder, 'debug.log') })
 
-/** Returns what ends it. When `debug.log` is full, it replaces `debug.log.1`. */
+/** Starts writing `debug.log`, which is rotated to `debug.log.1` when full. Returns a function that stops logging. */
 export function keepDebugLog(folder: string, maxBytes = defaultMaxBytes): () => void {
   const { older, newer } = pathsIn(folder)
   let pending = ''
@@ -25,7 +25,7 @@ export function keepDebugLog(folder: string, maxBytes = defaultMaxBytes): () => 
       appendFileSync(fd, text)
       if (fstatSync(fd).size >= maxBytes) renameSync(newer, older)
     } catch (error) {
-      // The journal needs the space more.
+      // The disk is full: delete the logs to leave room for the journal.
       if (hasCode(error, 'ENOSPC', 'EDQUOT')) for (const path of [older, newer]) rmSync(path, { force: true })
     } finally {
       closeSync(fd)
@@ -35,7 +35,7 @@ export function keepDebugLog(folder: string, maxBytes = defaultMaxBytes): () => 
     try {
       if (pending) append(pending)
     } catch {
-      // These lines are lost; the next ones are tried again.
+      // Drop these lines. The next flush tries again with new ones.
     }
     pending = ''
   }
@@ -54,7 +54,7 @@ export function keepDebugLog(folder: string, maxBytes = defaultMaxBytes): () => 
   }
 }
 
-/** Empty for a run that has none. */
+/** Returns the debug log of a run, or an empty string if it has none. */
 export async function readDebugLog(folder: string): Promise<string> {
   const parts = await Promise.all(Object.values(pathsIn(folder)).map(path => ifThere(readFile(path, 'utf8'))))
   return parts.join('')

@@ -1,8 +1,11 @@
-// Writes a page for a browser, for anybody on this host to read.
+// Writes an HTML file that all users of this host can read.
 import { because, wrongUsage } from '../errors.ts'
 import { writeWhole } from './whole-file.ts'
 
-/** A typo must not replace the cluster file. @throws DcosctlError USAGE */
+/**
+ * Requires the extension .html, so that a typo can't overwrite the cluster file.
+ * @throws DcosctlError USAGE
+ */
 export async function writeHtml(path: string, page: string): Promise<void> {
   if (!path.endsWith('.html')) throw wrongUsage(`The name of the page must end in .html: ${path}`)
   try {

@@ -1,9 +1,9 @@
-// Whether a link leads out of a folder. In a folder from git, somebody else may have made it.
+// Detects symlinks that point outside a folder. In a git checkout, someone else may have created them.
 import { realpath } from 'node:fs/promises'
 import { relative } from 'node:path'
 import { hasCode, ifThere } from '../errors.ts'
 
-/** False for what is not there. */
+/** Returns true if the real path lies outside `folder`, and false if it is inside or does not exist. */
 export async function leadsOut(folder: string, path: string): Promise<boolean> {
   const real = await ifThere(Promise.all([realpath(folder), realpath(path)]), error => hasCode(error, 'ENOENT'))
   return real !== undefined && /^\.\.(\/|$)/.test(relative(...real))

@@ -15,7 +15,7 @@ const janitor = `trap '' INT TERM HUP
 cat >/dev/null
 for try in 1 2 3 4 5; do rm -rf -- "$1" && exit 0; sleep 1; done`
 
-/** @param needs bytes to be written. Refuses if there is not enough space. */
+/** Runs `work` in a temporary folder. Refuses if the disk has less than `requiredBytes` free. */
 export async function withScratchFolder<T>(needs: number, work: (folder: string) => Promise<T>): Promise<T> {
   const { bavail, bsize } = await statfs(tmpdir())
   if (bavail * bsize < needs) {

@@ -6,7 +6,10 @@ import { sayBytes } from '../text/bytes.ts'
 
 type Decode = (bytes: Buffer) => string
 
-/** Counts what it reads: pipes have no size, and logs may grow. @throws Error with the limit */
+/**
+ * Reads an open file and counts the bytes as it goes, because pipes have no size and logs may grow.
+ * @throws OperationError if the file is larger than `maxBytes`
+ */
 export async function readSmall(file: FileHandle, maxBytes: number, decode: Decode = String): Promise<string> {
   const chunks: Buffer[] = []
   let size = 0
@@ -28,7 +31,10 @@ export async function readSmallFile(path: string, maxBytes: number, decode?: Dec
   }
 }
 
-/** Without a byte-order mark. Notepad writes one, and `>` in PowerShell writes UTF-16 (FiloSottile/age#290). */
+/**
+ * Reads a hand-written text file and strips any byte-order mark. Notepad writes one, and `>` in PowerShell writes
+ * UTF-16 (FiloSottile/age#290).
+ */
 export const readTypedFile = (path: string, maxBytes: number): Promise<string> =>
   readSmallFile(path, maxBytes, bytes =>
     new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes),

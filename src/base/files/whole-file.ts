@@ -5,7 +5,10 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { hasCode } from '../errors.ts'
 
-/** The temporary name begins with a dot and has none of the endings by which cron, systemd or a node exporter would read it. */
+/**
+ * Writes a temporary file and renames it. The temporary name starts with a dot and has no extension that cron, systemd
+ * or a node exporter would pick up.
+ */
 export async function writeWhole(path: string, content: string | Uint8Array, mode: number): Promise<void> {
   const folder = dirname(path)
   const temporary = join(folder, `.${basename(path).replaceAll('.', '_')}.${randomBytes(6).toString('hex')}.new`)
@@ -13,7 +16,7 @@ export async function writeWhole(path: string, content: string | Uint8Array, mod
     const file = await open(temporary, 'wx', mode)
     try {
       await file.writeFile(content)
-      await file.chmod(mode) // whatever the umask is
+      await file.chmod(mode) // overrides the umask
       await file.sync()
     } finally {
       await file.close()
@@ -36,7 +39,10 @@ export async function syncFolder(folder: string): Promise<void> {
   }
 }
 
-/** SMB shares can't before Linux 4.17, and need not: their folders change synchronously (commit 6e70c267e68d). */
+/**
+ * Ignores "not supported": SMB shares can't fsync a folder before Linux 4.17, and don't need to, because their folders
+ * change synchronously (commit 6e70c267e68d).
+ */
 export const syncOpenFolder = (folder: FileHandle): Promise<void> =>
   folder.sync().catch((error: unknown) => {
     if (!hasCode(error, 'EINVAL', 'ENOTSUP')) throw error

@@ -2,14 +2,14 @@
 
 const most = 5
 
-/** `a1, a2, a3, a4, a5 and 4 more`. */
+/** Lists up to five items and counts the rest: `a1, a2, a3, a4, a5 and 4 more`. */
 export const listSome = (things: readonly string[], between = ', '): string =>
   things.length > most
     ? `${things.slice(0, most).join(between)} and ${things.length - most} more`
     : things.join(between)
 
-/** `1 agent`, `3 agents`. */
+/** Formats a number with a singular or plural noun: `1 agent`, `3 agents`. */
 export const counted = (amount: number, what: string): string => `${amount} ${what}${amount === 1 ? '' : 's'}`
 
-/** `a, b and c`. */
+/** Lists all items: `a, b and c`. */
 export const listAll = (things: readonly string[]): string => things.join(', ').replace(/, ([^,]*)$/, ' and $1')

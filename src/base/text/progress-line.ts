@@ -10,7 +10,7 @@ export interface ProgressLine {
 }
 
 export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
-  // In a step of a run, the line would be drawn into the run's screen.
+  // Stay silent during a run, or the line would be drawn over the run's progress screen.
   if (!canRedraw(stream) || isTerminalInUse()) return { show: () => undefined, close: () => undefined }
   const clear = '\r\u001b[K'
   let showWaiting: (() => void) | undefined

@@ -1,19 +1,16 @@
-// Writes to the terminal, and makes control characters of others harmless.
+// Writes to the terminal, and escapes control characters in untrusted text.
 import { randomInt } from 'node:crypto'
 
-/**
- * Random parameters mark our own colours, so that no other text can be coloured, or hidden by a
- * colour.
- */
+/** Random parameters mark our own colour codes, so that untrusted text can't use colours or hide behind one. */
 const ours = Array.from({ length: 4 }, () => randomInt(1000, 9999)).join(';')
 
 const coloured = (on: number, off: number) => (text: string, colours: boolean) =>
   colours ? `\u001b[${on};${ours}m${text}\u001b[${off};${ours}m` : text
 
-/** Only these colours survive `harmless`. */
+/** Functions that colour text. `escapeControls` lets only these colours through. */
 export const paint = { bold: coloured(1, 22), green: coloured(32, 39), red: coloured(31, 39) } as const
 
-/** Control characters and what is invisible or reverses text, maybe with a colour. */
+/** Matches a control, invisible or text-reversing character, and any colour code that follows it. */
 const commands = /[\p{Cc}\p{Cf}\u2028\u2029](?:\[([\d;]*)m)?/gu
 
 /** Escapes control characters as in JSON. Line breaks and tabs stay. */
@@ -25,22 +22,22 @@ export const escapeControls = (text: string): string =>
     return `${character === '\n' || character === '\t' ? character : escaped(character)}${rest}`
   })
 
-/** Characters beyond the first 65,536 have two units, as in JSON. */
+/** Characters above U+FFFF become two escapes (a surrogate pair), as in JSON. */
 const escaped = (character: string): string =>
   character
     .split('')
     .map(unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
     .join('')
 
-/** Whether what was written to it can be taken back. */
+/** Returns true if the stream is a terminal that can erase and redraw lines. */
 export const canRedraw = (stream: { readonly isTTY?: boolean }): boolean =>
   stream.isTTY === true && process.env.TERM !== 'dumb'
 
 let shownForNow = { text: '', rows: 0 }
 
 /**
- * Lines on stderr that the next ones replace, and that go before anything else is written. Only on a terminal, and as
- * many as fit. None is cut: half a command must not be copied.
+ * Shows lines on stderr until the next call or any other output erases them. Works only on a terminal. Lines that don't
+ * fit are left out rather than cut, so that nobody copies half a command.
  */
 export function showForNow(lines: readonly string[]): void {
   const { stderr } = process
@@ -55,7 +52,7 @@ export function showForNow(lines: readonly string[]): void {
   }
   const text = fitting.join('\n')
   if (text === shownForNow.text) return
-  // Line by line: tmux keeps a screen that is erased as a whole in its history.
+  // Erase line by line, because tmux copies a fully erased screen into its history.
   stderr.write(`\r\u001b[K${'\u001b[A\u001b[K'.repeat(Math.max(0, shownForNow.rows - 1))}${text}`)
   shownForNow = { text, rows }
 }

@@ -1,4 +1,4 @@
-// Says on a terminal what dcosctl waits for, and on which nodes, once that takes half a second.
+// Shows on a terminal what dcosctl is waiting for, and on which nodes, after half a second.
 import { canRedraw, showForNow } from './terminal.ts'
 
 interface Wait {
@@ -15,7 +15,7 @@ let busySince = 0
 let timer: NodeJS.Timeout | undefined
 let hiders = 0
 
-/** `what` and `where` make a phrase: `the login to`, `m2`. */
+/** Shows "Waiting for WHAT WHERE" until `work` settles, for example with `the login to` and `m2`. */
 export function waitingFor<T>(what: string, where: string, work: Promise<T>): Promise<T> {
   if (!canRedraw(process.stderr)) return work
   const wait = { what, where }
@@ -30,7 +30,7 @@ export function waitingFor<T>(what: string, where: string, work: Promise<T>): Pr
   })
 }
 
-/** While something else draws on the terminal, or asks there. Returns what ends that. */
+/** Hides the indicator while other code draws or prompts on the terminal. Returns a function that undoes this. */
 export function hideWaiting(): () => void {
   if (hiders++ === 0) showForNow([])
   let isOver = false
@@ -42,7 +42,7 @@ export function hideWaiting(): () => void {
 
 export const isTerminalInUse = (): boolean => hiders > 0
 
-/** Short waits that follow each other are one long wait. */
+/** Draws the indicator. Consecutive short waits count as one long wait. */
 function draw(): void {
   const [oldest] = waits
   const waited = performance.now() - busySince

@@ -1,4 +1,4 @@
-// Prints a warning only the first time, however many connections meet its cause.
+// Prints a warning only once, even if many connections run into the same problem.
 import { toStderr } from './terminal.ts'
 
 const printed = new Set<string>()

@@ -1,7 +1,7 @@
 // Wraps text.
 import { withoutLineBreaks } from '../line-breaks.ts'
 
-/** Fits into change tickets, mails and narrow terminals. */
+/** The default line width, which fits change tickets, mails and narrow terminals. */
 export const textColumns = 80
 
 /** Indents all lines but the first. A word longer than the line stays whole. */
@@ -19,7 +19,7 @@ export function wrap(text: string, columns: number, indent = ''): readonly strin
   return [...lines, line]
 }
 
-/** Wraps a long line. A command behind `:  ` gets a line of its own, so that it can be copied. */
+/** Wraps a long line. A command after `:  ` gets its own line, so that it can be copied. */
 export function foldLine(line: string, columns = textColumns): readonly string[] {
   if (line.length <= columns) return [line]
   const command = line.indexOf(':  ') + 1
@@ -27,12 +27,12 @@ export function foldLine(line: string, columns = textColumns): readonly string[]
   return [...wrap(line.slice(0, command), columns, '    '), `      ${line.slice(command).trim()}`]
 }
 
-/** For a line of a report that begins at the margin. */
+/** Wraps an unindented line of a report. */
 export function foldText(text: string): readonly string[] {
   const line = withoutLineBreaks(text)
   return line.includes(':  ') ? foldLine(line) : wrap(line, textColumns, '  ')
 }
 
-/** Below `Try this:`, a point each. */
+/** Formats suggestions as the bullet list that follows `Try this:`. */
 export const points = (advice: readonly string[], columns = textColumns): readonly string[] =>
   advice.flatMap(each => foldLine(`  * ${withoutLineBreaks(each)}`, columns))

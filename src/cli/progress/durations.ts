@@ -2,7 +2,7 @@
 import type { PartId } from '../../plan/types.ts'
 import type { Watch } from './watch.ts'
 
-/** `12 s`, `3 min`, `2 h 5 min`. Whole minutes from two minutes on. */
+/** Formats as `12 s`, `3 min` or `2 h 5 min`. From two minutes on, seconds are dropped. */
 export function sayRoughly(seconds: number): string {
   const whole = Math.max(0, Math.round(seconds))
   if (whole < 120) return `${whole} s`
@@ -11,7 +11,7 @@ export function sayRoughly(seconds: number): string {
   return minutes % 60 === 0 ? `${minutes / 60} h` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`
 }
 
-/** How long a step has been running, or how long a gate still waits. */
+/** Formats how long a step has been running, or how long a gate has until it times out. */
 export function sayClock(id: PartId, { since, sights }: Watch, now: number): string {
   const begun = since.get(id)
   if (begun !== undefined) return ` (${sayRoughly((now - begun) / 1000)})`

@@ -2,7 +2,7 @@
 import type { RunState } from '../../engine/state.ts'
 import { rollingsOf } from '../../plan/estimate.ts'
 
-/** A sentence for the masters and one for the agents: `Masters: 1 of 3 done; m3 failed; m2 not started.` */
+/** Returns one sentence for the masters and one for the agents: `Masters: 1 of 3 done; m3 failed; m2 not started.` */
 export const sayHowFar = ({ plan, rollings }: RunState): readonly string[] =>
   rollingsOf(plan).flatMap(({ id, title }) => {
     const lanes = [...(rollings.get(id)?.lanes ?? [])]

@@ -1,7 +1,7 @@
-// Writes HTML in which all text from outside is only text.
+// Builds HTML, and escapes all untrusted text in it.
 import { escapeControls } from '../../base/text/terminal.ts'
 
-/** Made by `html` alone. */
+/** Markup that is already escaped. Only the `html` template tag creates it. */
 class Html {
   readonly text: string
   constructor(text: string) {
@@ -28,7 +28,9 @@ const textOf = (value: Value): string => {
   return value.map(({ text }) => text).join('\n')
 }
 
-/** Values are escaped, also in quoted attributes. Put none into a tag's name, a style or an address. */
+/**
+ * A template tag that escapes its values, also in quoted attributes. Never put a value in a tag name, a style or a URL.
+ */
 export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Html =>
   new Html(parts.map((part, at) => part + textOf(values[at] ?? '')).join(''))
 
@@ -66,7 +68,7 @@ summary { cursor: pointer }
   td::before { content: attr(data-name); color: var(--dim) }
 }`
 
-/** One file that needs no other, and loads none: not even a script that somebody smuggled in would run. */
+/** Returns a self-contained page. Its Content-Security-Policy blocks all loads and scripts, even injected ones. */
 export const htmlPage = (title: string, body: Html, reloadsAfterSeconds?: number): string =>
   html`<!doctype html>
 <html lang="en">
@@ -84,7 +86,7 @@ ${body}
 </html>
 `.text
 
-/** On a narrow screen each cell stands below the other, beside its name. */
+/** Returns a table. On a narrow screen the cells are stacked, each beside its column name. */
 export const htmlTable = (head: readonly string[], rows: readonly (readonly (string | Html)[])[]): Html => html`<table>
 <thead><tr>${head.map(name => html`<th>${name}</th>`)}</tr></thead>
 <tbody>
@@ -95,7 +97,7 @@ ${rows.map(cells => html`<tr>${cells.map((cell, at) => html`<td data-name="${hea
 export const htmlList = (items: readonly (string | Html)[]): Html =>
   html`<ul>${items.map(item => html`<li>${item}</li>`)}</ul>`
 
-/** Names with what there is to say, a paragraph each. */
+/** Returns a definition list with one paragraph for each text of a name. */
 export const htmlFacts = (facts: readonly (readonly [name: string, said: readonly string[]])[]): Html =>
   html`<dl>
 ${facts.map(([name, said]) => html`<dt>${name}</dt><dd>${said.map(text => html`<p>${text}</p>`)}</dd>`)}

@@ -1,4 +1,4 @@
-// Makes the rows of a rolling: totals, then a row per active or failed lane.
+// Builds the screen rows of a `rolling` part: totals, then a row per active or failed lane.
 import { inPlan, type LaneState, type RollingState } from '../../engine/state.ts'
 import type { Lane, LanePart, NodeName, PartId, Rolling } from '../../plan/types.ts'
 import { sayClock, sayRoughly } from './durations.ts'
@@ -61,7 +61,7 @@ function laneRows(rolling: Rolling, state: RollingState, watch: Watch, lines: nu
   ]
 }
 
-/** At most so many rows. The last one counts the lanes that did not fit. */
+/** Returns at most `maxRows` rows. The last one counts the lanes that did not fit. */
 function upTo(
   most: number,
   lanes: readonly Lane[],
@@ -75,9 +75,9 @@ function upTo(
 }
 
 interface LaneSpace {
-  /** Whether details can have lines of their own. */
+  /** True if there is room to put details on their own lines. */
   readonly roomy: boolean
-  /** Of the column of names. */
+  /** The width of the node name column. */
   readonly width: number
 }
 
@@ -91,7 +91,7 @@ function laneRow(
 ): Row {
   const name = node.padEnd(width)
   if (lane.is === 'stopped') {
-    // The error below the screen has the whole reason.
+    // Keep this short: the error printed below the screen gives the full reason.
     const saw = lane.stop.why === 'gate' ? watch.state.gates.get(lane.stop.part)?.verdict?.saw : undefined
     return {
       mark: 'stopped',
@@ -116,7 +116,7 @@ function laneRow(
   return { mark, lines: [clocked, ...(seen === undefined ? [] : [seen]), `why now: ${because}`], rows: [] }
 }
 
-/** The part that was last mentioned, or the next one if that is done. */
+/** Returns the part named by the lane's latest event, or the next unfinished part if that one is done. */
 function partUnderWay(
   parts: Lane['parts'],
   lastHeard: PartId | undefined,

@@ -1,15 +1,15 @@
-// Decides how a part of a run is marked on the screen.
+// Chooses the status mark that the screen shows for each part of a run.
 import { isSettled } from '../../engine/resume-point.ts'
 import { inPlan, type RunState } from '../../engine/state.ts'
 import type { Part, PartId, Stage } from '../../plan/types.ts'
 import type { Watch } from './watch.ts'
 
-/** `stands`: started, but the run does not continue. */
+/** `stands` means that the part has started, but the run is no longer running. */
 export type Mark = 'not-begun' | 'under-way' | 'done' | 'stopped' | 'stands'
 
 export interface Row {
   readonly mark: Mark
-  /** The first one is beside the mark, the others below it. */
+  /** The first line is shown beside the mark, the others below it. */
   readonly lines: readonly string[]
   readonly rows: readonly Row[]
 }
@@ -19,7 +19,7 @@ export const isRunning = ({ status }: RunState): boolean => status.is === 'runni
 export const stopOf = ({ status }: RunState) =>
   status.is === 'paused' || status.is === 'failed' ? status.stop : undefined
 
-/** Ignores whether it is the part's turn, which only its sequence knows (`marksOf`). */
+/** Looks at the part alone. `getPartMarks` also considers which part of a sequence is the current one. */
 function markOf(part: Part, watch: Watch): Mark {
   const { state } = watch
   const begun: Mark = isRunning(state) ? 'under-way' : 'stands'
@@ -54,10 +54,7 @@ function markOf(part: Part, watch: Watch): Mark {
 
 const isOver = (part: Part, watch: Watch): boolean => isSettled(part, watch.state) || markOf(part, watch) === 'done'
 
-/**
- * Parts run one after the other. If it is their turn, the first one that is not done is marked as
- * running.
- */
+/** Returns the marks of a sequence of parts. If `turn` is true, the first unfinished part is marked as running. */
 export function marksOf(parts: readonly Part[], watch: Watch, turn: boolean): readonly Mark[] {
   const marks = parts.map(part => markOf(part, watch))
   const current = turn && isRunning(watch.state) ? parts.findIndex(part => !isOver(part, watch)) : -1
@@ -77,6 +74,6 @@ function together(marks: readonly Mark[], begun: Mark): Mark {
   return marks.includes('done') ? begun : 'not-begun'
 }
 
-/** For a part of a run that does not continue. */
+/** Describes an unfinished part of a run that is no longer running. */
 export const describeUnfinished = (id: PartId, title: string, { steps }: RunState): string =>
   steps.get(id)?.is === 'started' ? `${title} (started; may still be running)` : `next: ${title}`

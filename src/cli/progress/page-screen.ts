@@ -1,4 +1,4 @@
-// Shows a page on the whole terminal, and writes only the lines that have changed: nothing flickers.
+// Shows a full-screen page. Rewrites only the lines that changed, to avoid flicker.
 import { holdDebugLines } from '../../base/debug-log.ts'
 import { escapeControls } from '../../base/text/terminal.ts'
 import { hideWaiting } from '../../base/text/waiting.ts'
@@ -6,11 +6,11 @@ import { writeTo } from './write-to.ts'
 
 export interface PageScreen {
   draw(lines: readonly string[]): void
-  /** Gives the terminal back as it was. */
+  /** Restores the terminal to its previous state. */
   close(): void
 }
 
-/** A screen of its own, no cursor, and lines of wide characters end at the edge. */
+/** Switches to the alternate screen, hides the cursor and turns off line wrap, so wide characters end at the edge. */
 const enter = '\u001b[?1049h\u001b[?25l\u001b[?7l'
 const leave = '\u001b[?7h\u001b[?25h\u001b[?1049l'
 const empty = '\u001b[H\u001b[2J'

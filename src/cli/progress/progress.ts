@@ -2,7 +2,7 @@
 import type { Journaled } from './run-history.ts'
 import { watch } from './watch.ts'
 
-/** `Agents: 4 of 12 done, about 40 min left`; undefined unless the run is working on nodes now. */
+/** Returns text like `Agents: 4 of 12 done, about 40 min left`, or undefined unless the run is working on nodes now. */
 export function runProgress(events: readonly Journaled[], now: number): string | undefined {
   const [first, ...others] = events
   if (first?.event !== 'run-started') return undefined

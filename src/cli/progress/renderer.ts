@@ -1,9 +1,9 @@
-// The interface of everything that shows a run.
+// The interface for displaying the events of a run.
 import type { TimedEvent } from '../../engine/events.ts'
 
 export interface Renderer {
   tell(event: TimedEvent): void
-  /** Called first, once, with the events before this process drove the run. */
+  /** Called once, before `emit`, with the events from before this process took over the run. */
   past(events: readonly TimedEvent[]): void
   /** Releases the terminal. Nothing is shown afterwards. */
   close(): Promise<void>

@@ -14,10 +14,10 @@ export interface ScreenContent {
   readonly foot: readonly string[]
 }
 
-/** However high the terminal is. */
+/** The limit on lines for lanes, even on a very tall terminal. */
 const mostLaneLines = 20
 
-/** `height` in lines, `now` in ms since 1970. */
+/** `height` is in lines, and `now` in milliseconds since the epoch. */
 export function screenContent(watch: Watch, height: number, now: number): ScreenContent {
   const { state, begunAt } = watch
   const marks = stageMarks(state.plan.stages, watch)
@@ -29,7 +29,7 @@ export function screenContent(watch: Watch, height: number, now: number): Screen
     const mark = marks[index] ?? 'not-begun'
     return mark === 'done' || mark === 'not-begun' ? [] : parts
   })
-  const details = 3 // the running part's state, what a rolling waits for, and a footer of two lines
+  const details = 3 // lines reserved for the running part's state, the reason a `rolling` waits, and a two-line footer
   const others = head.length + foot.length + marks.length + shown.flat().length + details
   const lines = Math.min(mostLaneLines, Math.max(2, height - others - 1))
 
@@ -48,7 +48,7 @@ export function screenContent(watch: Watch, height: number, now: number): Screen
 
 interface Room {
   readonly turn: boolean
-  /** For lanes. */
+  /** The number of lines available for lanes. */
   readonly lines: number
   readonly now: number
 }
@@ -111,10 +111,10 @@ const sightOf = (id: PartId, { sights }: Watch): readonly string[] => {
   return sight ? [sight.text] : []
 }
 
-/** Whether the row of the part shows the reason already. */
+/** Returns true if the part's own row already shows why the run stopped. */
 const isShown = ({ why }: Stop): boolean => why === 'gate' || why === 'step' || why === 'in-doubt'
 
-/** What the rows don't show: that the run stops, or how it ended. */
+/** Returns the footer, which says that the run is stopping or how it ended. */
 function footOf({ state, stopping }: Watch, lasted: string): readonly string[] {
   const { status } = state
   switch (status.is) {

@@ -1,4 +1,4 @@
-// What a run did when on each node, where it paused, and what people decided, from its journal. Pure.
+// Derives a run's timeline from its journal: the work on each node, the pauses and the operator's decisions. Pure.
 import type { RunEvent, Stop } from '../../engine/events.ts'
 import type { PartId } from '../../plan/types.ts'
 import { titlesOf } from './titles.ts'
@@ -18,9 +18,9 @@ interface Span extends Period {
 }
 
 export interface Pause extends Period {
-  /** Undefined where the process ended without a word. */
+  /** The reason for the pause, or undefined if the process died without recording one. */
   readonly stop: Stop | undefined
-  /** Who continued or gave up; undefined while the run is paused. */
+  /** The user who resumed or abandoned the run, or undefined while it is still paused. */
   readonly endedBy: string | undefined
 }
 
@@ -28,16 +28,16 @@ interface SlowCheck {
   readonly where: string
   readonly title: string
   readonly saw: string
-  /** Seconds that it was waited for. */
+  /** The time spent waiting for the check, in seconds. */
   readonly took: number
   readonly ending: 'passed' | 'overridden' | 'not passed'
 }
 
 export interface RunHistory {
-  /** Of each node, and of each stage for what belongs to no node; in the order in which they began. */
+  /** The time spans of each node, in order of start. Work that belongs to no node is listed under its stage. */
   readonly tracks: ReadonlyMap<string, readonly Span[]>
   readonly pauses: readonly Pause[]
-  /** Those that did not pass at once. */
+  /** The checks that did not pass on the first try. */
   readonly checks: readonly SlowCheck[]
   readonly passedAtOnce: number
 }
@@ -104,7 +104,7 @@ export function historyOf(first: Started, events: readonly Journaled[]): RunHist
         else passedAtOnce++
         break
       case 'lane-finished': {
-        // Checks that are healthy at once take their steady time, too.
+        // Even checks that pass at once must stay healthy for a while, so show that time as waiting.
         const spans = tracks.get(event.node)
         const from = spans?.at(-1)?.to ?? at
         if (from < at) spans?.push({ is: 'waiting', title: 'Checks', from, to: at })
@@ -134,7 +134,7 @@ export function historyOf(first: Started, events: readonly Journaled[]): RunHist
   return { tracks, pauses, checks, passedAtOnce }
 }
 
-/** Where a time stands on a line from 0 to 1 that leaves pauses out. */
+/** Returns a scale that maps a time to a position from 0 to 1, leaving out the pauses. */
 export function scaleWithoutPauses({ from, to }: Period, pauses: readonly Period[]) {
   const worked = (at: number): number =>
     at - from - pauses.reduce((sum, pause) => sum + Math.max(0, Math.min(at, pause.to) - pause.from), 0)

@@ -1,4 +1,4 @@
-// The report of a run as a page for a browser, from its journal alone. Pure.
+// Renders the report of a run as an HTML page, from its journal alone. Pure.
 
 import { oneLine } from '../../base/text/one-line.ts'
 import type { RunState } from '../../engine/state.ts'
@@ -9,10 +9,13 @@ import { historyOf, type Journaled, type Pause, type RunHistory, scaleWithoutPau
 import { sentence } from './sentence.ts'
 import { titlesOf } from './titles.ts'
 
-/** Events in the log at the end of the page; a browser has to hold them. */
+/** Limits the log at the end of the page, so that a browser can handle it. */
 const longestLog = 5000
 
-/** `status`: how the run stands, in a word. @throws if the events are those of no run */
+/**
+ * `status` is the run's state in one word.
+ * @throws if the first event is not `run-started`
+ */
 export function runPage(events: readonly Journaled[], state: RunState, status: string): string {
   const [first] = events
   if (first?.event !== 'run-started') throw new Error('a journal begins with run-started')
@@ -71,7 +74,7 @@ function timeline(
 ): Html {
   const { place, seconds } = scaleWithoutPauses(period, pauses)
   const percent = (share: number): string => `${(share * 100).toFixed(2)}%`
-  // Only numbers of our own stand in a style.
+  // Only numbers that we computed go into the style attribute.
   const mark = (is: string, from: number, to: number, title: string): Html =>
     html`<i class="${is}" style="left:${percent(place(from))};width:${percent(place(to) - place(from))}" title="${title}"></i>`
   const lines = pauses.map(({ from }) => mark('pause', from, from, 'paused'))
@@ -108,7 +111,7 @@ const resolutions = {
   repair: 'repair this step',
 } as const
 
-/** What people answered for, before and during the run. */
+/** Returns a table of the decisions that operators made before and during the run. */
 function decisionTable(events: readonly Journaled[], { plan }: RunState): Html {
   const titles = titlesOf(plan)
   const title = (part: string): string => {

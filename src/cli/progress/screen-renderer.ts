@@ -1,4 +1,4 @@
-// Shows a run on a screen that is redrawn.
+// Shows a run as a live display that is redrawn in place.
 
 import { because } from '../../base/errors.ts'
 import { escapeControls } from '../../base/text/terminal.ts'
@@ -10,7 +10,7 @@ import { Screen } from './screen.ts'
 import { type Watch, watch } from './watch.ts'
 import { writeTo } from './write-to.ts'
 
-/** Replaced in tests. */
+/** The clock and the environment variables, which tests replace. */
 export interface Surroundings {
   now(): Date
   readonly environment: NodeJS.ProcessEnv
@@ -18,13 +18,12 @@ export interface Surroundings {
 
 const real: Surroundings = { now: () => new Date(), environment: process.env }
 
-/** The last screen scrolls away like any text, so its height does not matter. */
+/** The final frame scrolls like ordinary text, so it needs no height limit. */
 const endless = Number.POSITIVE_INFINITY
 
 /**
- * Never throws. If drawing fails, it continues with a line per event; if the terminal is gone, it
- * stops writing.
- * The run goes on, and its journal has everything.
+ * The renderer never throws. If drawing fails, it falls back to a line per event; if the terminal is gone, it stops
+ * writing. The run continues either way, and its journal is complete.
  */
 export function screenRenderer(stream: NodeJS.WriteStream, { now, environment }: Surroundings = real): Renderer {
   let first: Extract<TimedEvent, { event: 'run-started' }> | undefined

@@ -11,7 +11,7 @@ export const icons: NonNullable<ListrDefaultRendererOptions['icon']> = {
 
 type Colour = Parameters<typeof styleText>[0]
 
-/** listr2 would ask whether stdout is a terminal, but this screen is on stderr. */
+/** Our own icon colours, because listr2 checks whether stdout is a terminal, but this screen is on stderr. */
 const colours: { readonly [I in Icon]?: Colour } = {
   [Icon.PENDING]: 'yellow',
   [Icon.COMPLETED]: 'green',

@@ -1,4 +1,4 @@
-// Turns rows into listr2 tasks that never run.
+// Turns rows into listr2 tasks that are only displayed, never run.
 import { Listr, type ListrDefaultRendererTask, ListrTaskState } from 'listr2'
 import { oneLine } from '../../base/text/one-line.ts'
 import { wrap } from '../../base/text/wrap.ts'
@@ -12,7 +12,7 @@ const stateOf: { readonly [M in Mark]: ListrTaskState } = {
   stands: ListrTaskState.CANCELLED,
 }
 
-/** `columns` is the width of a line, two less for each level. */
+/** Updates the tasks to match the rows. `columns` is the line width, which shrinks by two per nesting level. */
 export function setTasks(tasks: ListrDefaultRendererTask[], rows: readonly Row[], columns: number): void {
   tasks.length = Math.min(tasks.length, rows.length)
   rows.forEach(({ mark, lines, rows: inner }, index) => {

@@ -17,7 +17,6 @@ import type { ScreenContent } from './rows.ts'
 import { colouring, icons } from './screen-style.ts'
 import { setTasks } from './screen-tasks.ts'
 
-/** In milliseconds. */
 const frameIntervalMs = 200
 
 class SlowSpinner extends Spinner {
@@ -26,7 +25,7 @@ class SlowSpinner extends Spinner {
   }
 }
 
-/** listr2 would capture other output to the stream, and lose it if the process died. */
+/** Stops listr2 from capturing other output to the stream, which would be lost if the process died. */
 class Terminal extends ProcessOutput {
   override hijack(): void {
     this.toStdout('\u001b[?25l', false)
@@ -36,17 +35,17 @@ class Terminal extends ProcessOutput {
   }
 }
 
-/** After a resize, terminals disagree about where the lines of the last frame are. */
+/** Clears the screen. Needed after a resize, when terminals disagree about where the last frame's lines are. */
 const emptyScreen = '\u001b[2J\u001b[H'
 
-/** listr2 cuts the lines itself. */
+/** Turns off our wrapping, because listr2 truncates the lines itself. */
 const endless = Number.POSITIVE_INFINITY
 
 export interface ScreenOptions {
   readonly colours: boolean
   /** Called before each frame. */
   look(): ScreenContent
-  /** Drawing failed and is not tried again. */
+  /** Called when drawing fails. Drawing is not tried again. */
   failed(error: unknown): void
 }
 
@@ -60,8 +59,8 @@ export class Screen extends DefaultRenderer {
   #debugLines: ReturnType<typeof holdDebugLines> | undefined
 
   /**
-   * `last`: drawn once and left on the terminal. Otherwise redrawn, cut to the width, and removed
-   * at the end.
+   * If `last` is true, the screen is drawn once and left on the terminal. Otherwise it is redrawn, cut to the width,
+   * and erased at the end.
    */
   constructor(stream: NodeJS.WriteStream, options: ScreenOptions, last: boolean) {
     const tasks: ListrDefaultRendererTask[] = []
@@ -91,7 +90,7 @@ export class Screen extends DefaultRenderer {
     this.#debugLines = holdDebugLines()
   }
 
-  /** Can be called again. */
+  /** Safe to call more than once. */
   override end(): void {
     if (this.#isDrawn) super.end()
     this.#isDrawn = false
@@ -109,7 +108,7 @@ export class Screen extends DefaultRenderer {
     }
   }
 
-  /** listr2 keeps its log-update private, which alone knows how many rows to erase. */
+  /** Reaches into listr2's private log-update instance, because only that knows how many rows to erase. */
   #printAbove(text: string): void {
     if (text === '') return
     const updater: { clear(): void } = Reflect.get(this, 'updater')

@@ -4,14 +4,14 @@ import type { PartId } from '../../plan/types.ts'
 import { type Named, titleWithDetails, withoutNodePrefix } from './titles.ts'
 
 export interface Sentence {
-  /** A node, a stage, or the run. */
+  /** The node or stage that the event belongs to, or `run`. */
   readonly where: string
   readonly text: string
 }
 
 const theRun = 'run'
 
-/** Undefined for events that only a redrawn screen shows. */
+/** Returns one line about the event, or undefined for events that only the live display shows. */
 export function sentence(event: TimedEvent, titles: ReadonlyMap<PartId, Named>): Sentence | undefined {
   const run = (text: string): Sentence => ({ where: theRun, text })
   const at = (part: PartId, say: (title: string) => string): Sentence => {

@@ -1,17 +1,17 @@
-// Estimates how long a rolling still takes, from the nodes that are done, before that from the plan.
+// Estimates the time left in a `rolling` from its finished nodes, or from the plan until there are any.
 import type { TimedEvent } from '../../engine/events.ts'
 import { rollingsOf, sayAbout, secondsFor } from '../../plan/estimate.ts'
 import type { NodeName, PartId, Plan, Rolling } from '../../plan/types.ts'
 import { titlesOf } from './titles.ts'
 
 interface Times {
-  /** In ms since 1970, of nodes in progress. */
+  /** The start time of each node in progress, in milliseconds since the epoch. */
   readonly started: Map<NodeName, number>
   readonly failed: Set<NodeName>
-  /** Their work was done already, so their time says nothing about the others. */
+  /** Nodes whose work was already done. Their times are left out of the estimate. */
   readonly onlyChecked: Set<NodeName>
   finished: number
-  /** Nodes whose time was measured, and the total in ms. */
+  /** The number of nodes that were timed. `took` is their total time in milliseconds. */
   measured: number
   took: number
   lastFinishedAt: number
@@ -20,11 +20,11 @@ interface Times {
 
 export interface TimeLeft {
   hear(event: TimedEvent): void
-  /** `2 of 12 done, about 40 min left`. */
+  /** Returns text like `2 of 12 done, about 40 min left`. */
   say(rolling: Rolling, now: number): string
-  /** `about 40 min left`; undefined if nothing is known yet, or no node is left. */
+  /** Returns text like `about 40 min left`, or undefined if there is no estimate yet or no node is left. */
   of(rolling: Rolling, now: number): string | undefined
-  /** Seconds that one of its nodes took. */
+  /** Returns the average time per node in seconds, or undefined if none was timed. */
   measured(rolling: PartId): number | undefined
 }
 
@@ -77,7 +77,7 @@ export function timeLeft(): TimeLeft {
           return
         }
         case 'run-resumed':
-          // A node that waited for the operator says nothing about the others.
+          // Don't time nodes that were in progress during the pause: the wait would distort the estimate.
           for (const { started } of rollings.values()) started.clear()
           return
         case 'lane-started': {
@@ -106,7 +106,7 @@ export function timeLeft(): TimeLeft {
         case 'node-dropped':
           for (const { id, lanes } of rollingsOf(plan)) {
             if (!lanes.some(({ node }) => node === event.node)) continue
-            // Like a failed one, it takes no more time.
+            // Count a dropped node as failed, since neither needs more time.
             timesOf(id).started.delete(event.node)
             timesOf(id).failed.add(event.node)
           }

@@ -2,13 +2,13 @@
 import type { LanePart, NodeName, PartId, Plan } from '../../plan/types.ts'
 
 export interface Named {
-  /** In a lane without the node's name, which is shown beside it. */
+  /** The part's title. In a lane it omits the node's name, which is shown beside it. */
   readonly title: string
   readonly stage: string
   readonly lane?: { readonly rolling: PartId; readonly node: NodeName }
 }
 
-/** Includes inner parts. */
+/** Returns the title and location of every part by id, including nested parts. */
 export function titlesOf(plan: Plan): ReadonlyMap<PartId, Named> {
   const titles = new Map<PartId, Named>()
   const add = (part: LanePart, stage: string, lane?: Named['lane']) => {
@@ -34,11 +34,11 @@ function titleWithout(node: NodeName, title: string): string {
   return title.endsWith(` ${node}`) ? title.slice(0, -node.length - 1) : title
 }
 
-/** Removes `m1: ` at the beginning. A sentence about m1 stays as it is. */
+/** Removes a leading `m1: `. Text that merely mentions m1 is unchanged. */
 export const withoutNodePrefix = (node: NodeName, text: string): string =>
   text.startsWith(`${node}: `) ? text.slice(node.length + 2) : text
 
-/** Adds what was seen, except for what the title says already. */
+/** Appends the observed details to the title, except those that the title already contains. */
 export function titleWithDetails(title: string, saw: string): string {
   if (saw.toLowerCase().startsWith(title.toLowerCase())) return saw
   const isNews = (clause: string) => !clause.includes(' ') || !title.toLowerCase().includes(clause.toLowerCase())

@@ -1,28 +1,28 @@
-// Collects what the screen of a run shows.
+// Tracks a run's events to provide the state that its screen shows.
 import type { TimedEvent } from '../../engine/events.ts'
 import { followRun, initialState, type RunState } from '../../engine/state.ts'
 import type { NodeName, PartId } from '../../plan/types.ts'
 import { type TimeLeft, timeLeft } from './time-left.ts'
 import { type Named, titlesOf } from './titles.ts'
 
-/** What was last reported about a part. */
+/** The latest status text of a part. */
 interface Sight {
   readonly text: string
-  /** In ms since 1970. */
+  /** The time of the report, in milliseconds since the epoch. */
   readonly at: number
-  /** Seconds until the gate gives up, at that time. */
+  /** The seconds that remained until the gate's timeout at the time of the report. */
   readonly left?: number
 }
 
 export interface Watch {
   readonly state: RunState
   readonly titles: ReadonlyMap<PartId, Named>
-  /** In ms since 1970. */
+  /** The start of the run, in milliseconds since the epoch. */
   readonly begunAt: number
   readonly since: ReadonlyMap<PartId, number>
-  /** For running parts, and rollings that wait. */
+  /** The latest status of each running part and each waiting `rolling`. */
   readonly sights: ReadonlyMap<PartId, Sight>
-  /** By rolling: the last part mentioned for each active lane. */
+  /** The part that each active lane last reported on, by `rolling` id and node. */
   readonly at: ReadonlyMap<PartId, ReadonlyMap<NodeName, PartId>>
   readonly timeLeft: TimeLeft
   /** Set once the operator asked the run to stop. */

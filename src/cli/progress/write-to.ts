@@ -2,7 +2,8 @@
 import type { Write } from './renderer.ts'
 
 /**
- * An unhandled `error` of a closed terminal or pipe would end the process in the middle of a run.
+ * Returns a write function that does nothing once the stream has failed. An unhandled `error` from a closed terminal or
+ * pipe would kill the process in the middle of a run.
  */
 export function writeTo(stream: NodeJS.WritableStream): Write {
   let isGone = false
@@ -14,7 +15,7 @@ export function writeTo(stream: NodeJS.WritableStream): Write {
   }
 }
 
-/** Aborted when a write to the stream has failed. A command without an end of its own ends then. */
+/** Returns a signal that aborts when a write to the stream fails, so that a command that runs forever can stop. */
 export function watchForWriteFailure(stream: NodeJS.WritableStream): AbortSignal {
   const failed = new AbortController()
   stream.on('error', () => failed.abort())

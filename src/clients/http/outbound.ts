@@ -13,15 +13,15 @@ import { type Destination, destinationOf, proxyFor } from './proxy-variables.ts'
 
 export interface Outbound {
   readonly environment: NodeJS.ProcessEnv
-  /** Says what to correct, although the connection works. */
+  /** Reports a setting that should be corrected even though the connection works. */
   readonly warn: (line: string) => void
 }
 
 export const usualOutbound: Outbound = { environment: process.env, warn: warnOnce }
 
-/** Neither the proxy nor the direct way led there. The message names no destination: it may be secret. */
+/** Thrown if both the proxy and a direct connection fail. The message omits the destination, which may be secret. */
 export class NoWayOut extends Failed {
-  /** Of the direct attempt. */
+  /** The error code of the direct attempt. */
   readonly code: string
 
   constructor(refusal: string, direct: unknown) {
@@ -31,11 +31,11 @@ export class NoWayOut extends Failed {
   }
 }
 
-/** Milliseconds for each of the two ways. Callers allow ten seconds for both. */
+/** The time limit for the proxy attempt, and again for the direct one. Callers allow ten seconds for both. */
 const attemptTimeoutMs = 4500
 const connectTimeoutMs = 10_000
 
-/** For `http.request` or `https.request`. It keeps connections open. */
+/** Creates a keep-alive agent for `http.request` or `https.request`. */
 export function agentFor(protocol: string, outbound: Outbound): http.Agent {
   const isTls = protocol === 'https:'
   const agent: http.Agent = new (isTls ? https : http).Agent({ keepAlive: true })
@@ -52,7 +52,10 @@ export function agentFor(protocol: string, outbound: Outbound): http.Agent {
   return agent
 }
 
-/** With TLS, the certificate has been checked. @throws NoWayOut, or an error of Node with its code */
+/**
+ * Connects to the destination and, for TLS, verifies its certificate.
+ * @throws NoWayOut, or a Node error with its code
+ */
 export async function connectOutbound(destination: Destination, outbound: Outbound): Promise<Socket> {
   const { host, isTls } = destination
   const socket = await connectTcp(destination, outbound)
@@ -60,7 +63,10 @@ export async function connectOutbound(destination: Destination, outbound: Outbou
   return ready(tls.connect({ socket, host, servername: serverName(host) }), 'secureConnect', connectTimeoutMs)
 }
 
-/** Proxies of companies often lead only to the internet, and servers inside answer directly. */
+/**
+ * Falls back to a direct connection, because corporate proxies often lead only to the internet, while internal servers
+ * answer directly.
+ */
 async function connectTcp(destination: Destination, { environment, warn }: Outbound): Promise<Socket> {
   const { host, port } = destination
   const direct = (timeoutMs: number) => ready(net.connect({ host, port, noDelay: true }), 'connect', timeoutMs)
@@ -73,7 +79,10 @@ async function connectTcp(destination: Destination, { environment, warn }: Outbo
   return socket
 }
 
-/** Also for plain HTTP: only then can't the proxy's refusal be mistaken for the server's answer. */
+/**
+ * Opens a CONNECT tunnel, even for plain HTTP, so that a refusal by the proxy can't be mistaken for the server's
+ * response.
+ */
 async function tunnel(
   proxy: string,
   { host, port }: Destination,
@@ -105,7 +114,7 @@ async function tunnel(
   }
 }
 
-/** The header's value for the user and password in a URL, if it has any. */
+/** Returns the Basic authorization header for the user and password in a URL, if it has any. */
 export const basicLogin = ({ username, password }: URL): string | undefined =>
   username || password
     ? `Basic ${Buffer.from(percentDecoded(`${username}:${password}`)).toString('base64')}`
@@ -119,5 +128,5 @@ async function ready(socket: Socket, event: 'connect' | 'secureConnect', timeout
 
 const timedOut = (): Error => Object.assign(new Failed('no answer in time'), { code: 'ETIMEDOUT' })
 
-/** RFC 6066 allows no addresses there. */
+/** RFC 6066 does not allow IP addresses as the TLS server name (SNI). */
 const serverName = (host: string): string => (net.isIP(host) ? '' : host)

@@ -2,7 +2,7 @@
 import { BlockList, isIP } from 'node:net'
 
 export interface Destination {
-  /** A name or an address, without brackets. */
+  /** A host name or IP address, without brackets. */
   readonly host: string
   readonly port: number
   readonly isTls: boolean
@@ -13,10 +13,10 @@ export function destinationOf({ hostname, port, protocol }: URL): Destination {
   return { host: withoutBrackets(hostname), port: Number(port || (isTls ? 443 : 80)), isTls }
 }
 
-/** A proxy would take these for its own machine. */
+/** These hosts bypass the proxy, which would take them to mean its own machine. */
 const thisMachine = ['localhost', '127.0.0.0/8', '::1']
 
-/** The proxy's address as it was written; undefined for a direct connection. */
+/** Returns the proxy's address as written in the environment, or undefined for a direct connection. */
 export function proxyFor(destination: Destination, environment: NodeJS.ProcessEnv): string | undefined {
   const variable = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
   const exceptions = [
@@ -27,7 +27,7 @@ export function proxyFor(destination: Destination, environment: NodeJS.ProcessEn
   ]
   if (exceptions.some(exception => covers(exception, destination))) return undefined
   if (!destination.isTls) return variable('http_proxy')
-  // With this switch, Node's fetch sent the notifications of 0.3 and older through HTTP_PROXY as well.
+  // With NODE_USE_ENV_PROXY, Node's fetch in dcosctl 0.3 and older also sent HTTPS notifications through HTTP_PROXY.
   return variable('https_proxy') ?? (environment.NODE_USE_ENV_PROXY === '1' ? variable('http_proxy') : undefined)
 }
 

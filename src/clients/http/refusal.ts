@@ -9,7 +9,10 @@ const said = z.object({
   deployments: z.array(z.object({ id: z.string() })).catch([]),
 })
 
-/** The format is in mesosphere/marathon docs/docs/rest-api/public/api/traits.raml. */
+/**
+ * Builds an error from a rejection. The body's format is in mesosphere/marathon
+ * docs/docs/rest-api/public/api/traits.raml.
+ */
 export function refusal(service: Service, path: string, { status, body }: ServiceAnswer): UnexpectedAnswer {
   if (status === 401 || status === 403)
     return new UnexpectedAnswer(service, path, status, `${status}: it requires a login`)

@@ -1,4 +1,4 @@
-// Asks services on nodes over HTTP, and validates their JSON.
+// Sends HTTP requests to services on nodes, and validates their JSON responses.
 
 import type { z } from 'zod'
 import { Failed } from '../../base/errors.ts'
@@ -6,23 +6,23 @@ import { parseSlim } from './slim-json.ts'
 
 export interface ServiceAnswer {
   readonly status: number
-  /** Names in lower case; repeated headers are joined with ", ". */
+  /** Header names are in lower case. Repeated headers are joined with ", ". */
   readonly headers: Readonly<Record<string, string>>
   readonly body: Buffer
 }
 
-/** Never follows redirects. */
+/** An HTTP client for one service on one node. It never follows redirects. */
 export interface Service {
-  /** For messages: `Mesos on m1`. */
+  /** The service's name in messages, such as `Mesos on m1`. */
   readonly says: string
   ask(request: {
     readonly path: string
     readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
-    /** Names in lower case. */
+    /** Header names must be in lower case. */
     readonly headers?: Readonly<Record<string, string>>
-    /** JSON. */
+    /** The request body, as JSON text. */
     readonly body?: string
-    /** For answers that grow with the cluster: allows more time and size. */
+    /** Allows more time and a larger body, for responses that grow with the cluster. */
     readonly big?: boolean
   }): Promise<ServiceAnswer>
 }
@@ -36,17 +36,17 @@ export class UnexpectedAnswer extends Failed {
   }
 }
 
-/** @throws UnexpectedAnswer for any status but 200, and for anything but JSON of this schema */
+/** Fetches and validates JSON. @throws UnexpectedAnswer unless the status is 200 and the body matches the schema */
 export async function askJson<T>(service: Service, path: string, schema: z.ZodType<T>): Promise<T> {
   return readJson(service, path, await service.ask({ path }), schema)
 }
 
-/** For answers that grow with the cluster. @throws like `askJson` */
+/** Like `askJson`, with higher limits for responses that grow with the cluster. */
 export async function askBigJson<T>(service: Service, path: string, schema: z.ZodType<T>): Promise<T> {
   return readJson(service, path, await service.ask({ path, big: true }), schema)
 }
 
-/** @throws like `askJson` */
+/** Validates a response and returns its JSON. @throws the same errors as `askJson` */
 export function readJson<T>(service: Service, path: string, answer: ServiceAnswer, schema: z.ZodType<T>): T {
   const refuse = (saw: string) => new UnexpectedAnswer(service, path, answer.status, saw)
   if (answer.status === 401 || answer.status === 403) throw refuse(`${answer.status}: it requires a login`)
@@ -74,7 +74,7 @@ const messageOf = (json: unknown): string | undefined =>
 
 const firstWords = (text: string): string => JSON.stringify(text.trim().slice(0, 60))
 
-/** Undefined for text that is no JSON. */
+/** Parses JSON. Returns undefined if the text is not JSON. */
 export function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text)

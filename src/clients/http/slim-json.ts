@@ -1,10 +1,10 @@
-// Reads a large JSON object and keeps only what its schema asks for: of ten thousand agents a few fields each.
+// Parses a large JSON object and keeps only the fields in its schema, such as a few for each of ten thousand agents.
 import { z } from 'zod'
 
 /**
- * The same as `schema.safeParse(JSON.parse(text))`, but lists are read one element at a time, so that they are never in memory
- * with all their fields. What the schema does not name is skipped unread.
- * @throws SyntaxError for what is no JSON
+ * Works like `schema.safeParse(JSON.parse(text))`, but reads arrays one element at a time, so that they are never in
+ * memory with all their fields. Fields that the schema does not name are skipped.
+ * @throws SyntaxError if the input is not JSON
  */
 export const parseSlim = <T>(bytes: Buffer, schema: z.ZodType<T>): z.ZodSafeParseResult<T> => {
   const shape = shapeOf(schema)
@@ -13,7 +13,7 @@ export const parseSlim = <T>(bytes: Buffer, schema: z.ZodType<T>): z.ZodSafePars
 
 type Shape = Readonly<Record<string, unknown>>
 
-/** Undefined for anything but an object that drops unknown fields. */
+/** Returns the fields of an object schema that strips unknown keys, or undefined for any other schema. */
 function shapeOf(schema: unknown): Shape | undefined {
   const inner = unwrapped(schema)
   return inner instanceof z.ZodObject && inner.def.catchall === undefined ? inner.shape : undefined
@@ -85,7 +85,7 @@ function afterBlanks(bytes: Buffer, from: number): number {
   return at
 }
 
-/** Of any value, without a look at what is in it. */
+/** Returns the offset at which the JSON value ends, without parsing its content. */
 function endOfValue(bytes: Buffer, from: number): number {
   let depth = 0
   for (let at = from; at < bytes.length; at++) {

@@ -8,19 +8,22 @@ import type { GroupSettings } from './rules/settings.ts'
 export interface AppOrPod {
   readonly kind: Kind
   readonly id: string
-  /** As Marathon returned it. */
+  /** The definition as Marathon returned it. */
   readonly definition: Definition
-  /** What must run first. Groups depend only on groups: those ids end in a slash. */
+  /** The ids that must be running first. Groups depend only on groups, whose ids end in a slash here. */
   readonly dependsOn: readonly string[]
 }
 
-/** What Marathon, a backup or some files define. */
+/** The apps, pods and groups defined in Marathon, in a backup or in files. */
 export interface AppsAndGroups<T extends AppOrPod = AppOrPod> {
   readonly apps: readonly T[]
   readonly groups: readonly GroupSettings[]
 }
 
-/** By id, and each once: Marathon lists a group twice that was named by a path. */
+/**
+ * Returns the apps, pods and groups, sorted by id and deduplicated. Marathon lists a group twice if it was named by a
+ * path.
+ */
 export function contentsOf(root: Group): AppsAndGroups {
   const all = flattened(root)
   const groups = byId(all).map(({ id, enforceRole, dependencies }) => ({
@@ -43,7 +46,10 @@ const flattened = (group: Group): readonly Group[] => [group, ...group.groups.fl
 const byId = <T extends { readonly id: string }>(all: readonly T[]): readonly T[] =>
   [...new Map(all.map(each => [each.id, each])).values()].toSorted((a, b) => (a.id < b.id ? -1 : 1))
 
-/** Adds their own dependencies and those of the groups around them. Of two groups with one id, the later counts. */
+/**
+ * Adds to each app its own dependencies and those of its parent groups. If two groups have the same id, the later one
+ * wins.
+ */
 export function withDependencies<T extends { readonly id: string; readonly definition: unknown }>(
   apps: readonly T[],
   groups: readonly GroupSettings[],
@@ -59,7 +65,7 @@ export function withDependencies<T extends { readonly id: string; readonly defin
 export const dependenciesOf = (top: LocatedValue, base: string | undefined): readonly string[] =>
   top.at('dependencies').items.flatMap(({ text }) => (text === undefined ? [] : absolute(text, base)))
 
-/** The names of those that both state, and that differ. */
+/** Returns the names of the settings that both groups specify with different values. */
 export function differingSettings(one: GroupSettings, other: GroupSettings): readonly string[] {
   const text = (value: boolean | readonly string[]) =>
     String(typeof value === 'boolean' ? value : [...new Set(value)].toSorted())

@@ -16,7 +16,7 @@ const pathOf = (kind: Kind, id: string): string => `${folder[kind]}${encodeURI(i
 
 const oneApp = z.object({ app: definition })
 
-/** Undefined if there is none. @throws UnexpectedAnswer */
+/** Returns the definition of an app or pod, or undefined if it does not exist. @throws UnexpectedAnswer */
 export async function currentDefinition(marathon: Service, kind: Kind, id: string): Promise<Definition | undefined> {
   const path = pathOf(kind, id)
   const answer = await marathon.ask({ path })
@@ -49,7 +49,7 @@ export function putDefinition(
   return beginDeployment(marathon, 'PUT', `${path}?partialUpdate=false`, wanted)
 }
 
-/** What a partial update can remove. */
+/** Empty values for the fields that a partial update can clear. */
 const emptied = {
   args: [],
   constraints: [],
@@ -62,8 +62,9 @@ const emptied = {
 }
 
 /**
- * Keeps everything else: these two fields would get lost if they weren't named (AppConversion.scala).
- * Returns the deployment. @throws UnexpectedAnswer like `putDefinition`
+ * Changes the number of instances, and returns the deployment id. `executorResources` and `resourceLimits` are sent
+ * too, because Marathon would drop them otherwise (AppConversion.scala).
+ * @throws UnexpectedAnswer like `putDefinition`
  */
 export const setInstances = (
   marathon: Service,
@@ -72,11 +73,11 @@ export const setInstances = (
 ): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf('app', id), { instances, executorResources, resourceLimits })
 
-/** Returns the deployment. @throws UnexpectedAnswer like `putDefinition` */
+/** Switches an app to a stored version, and returns the deployment id. @throws UnexpectedAnswer like `putDefinition` */
 export const setVersion = (marathon: Service, id: string, version: string): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf('app', id), { version })
 
-/** Marathon keeps the last 50 versions, `--zk_max_versions`. @throws UnexpectedAnswer */
+/** Returns a stored version of an app. Marathon keeps the last 50 (`--zk_max_versions`). @throws UnexpectedAnswer */
 export async function definitionAt(marathon: Service, id: string, version: string): Promise<Definition> {
   const path = `${pathOf('app', id)}/versions/${encodeURIComponent(version)}`
   return readJson(marathon, path, await marathon.ask({ path }), definition)
@@ -98,13 +99,13 @@ const appWithTasks = z.object({
 })
 
 interface RunningTask {
-  /** What the agent calls itself. */
+  /** The host name that the agent reports. */
   readonly host: string
   readonly agent: string
   readonly ports: readonly number[]
 }
 
-/** Empty if there is no such app. @throws UnexpectedAnswer */
+/** Returns an app's running tasks, or an empty list if the app does not exist. @throws UnexpectedAnswer */
 export async function runningTasks(marathon: Service, id: string): Promise<readonly RunningTask[]> {
   const path = pathOf('app', id)
   const answer = await marathon.ask({ path })
@@ -115,12 +116,17 @@ export async function runningTasks(marathon: Service, id: string): Promise<reado
     .map(({ host, slaveId, ports }) => ({ host, ports, agent: slaveId ?? '' }))
 }
 
-/** Left to itself, Marathon ends the deployments that lock an app (AppsResource.delete). @throws UnexpectedAnswer like `putDefinition` */
+/**
+ * Deletes an app or pod. Without `force=false`, Marathon would cancel the deployments that lock the app
+ * (AppsResource.delete).
+ * @throws UnexpectedAnswer like `putDefinition`
+ */
 export const removeDefinition = (marathon: Service, kind: Kind, id: string): Promise<string> =>
   beginDeployment(marathon, 'DELETE', `${pathOf(kind, id)}?force=false`)
 
 /**
- * Starts a deployment back to the state before (mesosphere/marathon DeploymentsResource.cancel).
+ * Cancels a deployment by starting a new one back to the previous state (mesosphere/marathon
+ * DeploymentsResource.cancel).
  * @throws UnexpectedAnswer
  */
 export async function rollBackDeployment(marathon: Service, id: string): Promise<void> {
@@ -129,14 +135,14 @@ export async function rollBackDeployment(marathon: Service, id: string): Promise
   })
 }
 
-/** Leaves everything as it is at this moment. @throws UnexpectedAnswer */
+/** Cancels a deployment without rolling anything back. @throws UnexpectedAnswer */
 export async function stopDeployment(marathon: Service, id: string): Promise<void> {
   const path = `/v2/deployments/${encodeURIComponent(id)}?force=true`
   const answer = await marathon.ask({ method: 'DELETE', path })
   if (answer.status !== 202 && answer.status !== 404) throw refusal(marathon, path, answer)
 }
 
-/** Ids of active deployments that change it. */
+/** Returns the ids of the active deployments that change this app or pod. */
 export async function deploymentsOf(marathon: Service, kind: Kind, id: string): Promise<readonly string[]> {
   const underWay = await deployments(marathon)
   const isAffected = ({ affectedApps, affectedPods }: (typeof underWay)[number]) =>

@@ -4,14 +4,17 @@ import { Failed } from '../../base/errors.ts'
 import { refusal } from '../http/refusal.ts'
 import { readJson, type Service } from '../http/service.ts'
 
-/** Marathon runs `--max_running_deployments` at once, usually 100. Then it refuses every change. */
+/** Marathon refuses every change while `--max_running_deployments` (usually 100) are running. */
 export class TooManyDeployments extends Failed {
   override readonly name = 'TooManyDeployments'
 }
 
 const result = z.object({ deploymentId: z.string() })
 
-/** Returns its id. @throws TooManyDeployments, or UnexpectedAnswer with Marathon's reason */
+/**
+ * Sends a change and returns the deployment id.
+ * @throws TooManyDeployments, or UnexpectedAnswer with Marathon's reason
+ */
 export async function beginDeployment(
   marathon: Service,
   method: 'POST' | 'PUT' | 'DELETE',
@@ -22,7 +25,7 @@ export async function beginDeployment(
   if (answer.status === 403 && answer.body.includes('of running deployments'))
     throw new TooManyDeployments('Marathon runs as many deployments as it allows')
   if (answer.status < 200 || answer.status > 202) throw refusal(marathon, path, answer)
-  // For pods and new apps only a header names it.
+  // Marathon returns the deployment id only in a header for pods and new apps.
   const named = answer.headers['marathon-deployment-id'] ?? answer.headers['x-marathon-deployment-id']
   return named ?? readJson(marathon, path, { ...answer, status: 200 }, result).deploymentId
 }

@@ -1,4 +1,4 @@
-// Compares definitions of apps and pods by what Marathon makes of them.
+// Compares definitions of apps and pods the way Marathon interprets them.
 import { isObject } from '../../base/same-json.ts'
 import type { Definition } from './groups.ts'
 import { absolute } from './ids.ts'
@@ -11,10 +11,10 @@ import { dcosSettings, type MarathonSettings } from './rules/settings.ts'
 import { hasNothing, isStatus } from './rules/shape.ts'
 import { isResident } from './rules/volumes.ts'
 
-/** What to send to Marathon: without what it adds, and without old fields that a PUT would refuse. */
+/** Strips the fields that Marathon adds, and the old fields that a PUT would reject. */
 export function definitionOf(definition: Definition): Definition {
   const isLeftOut = (name: string): boolean => {
-    // Marathon 1.4 shows these two beside their new forms.
+    // Marathon 1.4 returns `uris` and `ports` next to the fields that replace them.
     if (name === 'uris') return !hasNothing(definition.fetch)
     if (name === 'ports') return !hasNothing(definition.portDefinitions)
     if (name === 'residency') return !isResident(new LocatedValue(definition))
@@ -25,7 +25,7 @@ export function definitionOf(definition: Definition): Definition {
   return { ...Object.fromEntries(own), id: absolute(definition.id) }
 }
 
-/** What Marathon shows for it in the long run. Without settings, a role that it leaves out stays open. */
+/** Returns the definition as Marathon will eventually report it. Without `settings`, an omitted role stays unset. */
 export function asMarathonShows(kind: Kind, definition: Definition, settings?: MarathonSettings): Definition {
   const { shown } = interpret(kind, definition, { settings: settings ?? dcosSettings, lasting: true })
   if (!settings && !definition.role) delete shown.role
@@ -33,8 +33,8 @@ export function asMarathonShows(kind: Kind, definition: Definition, settings?: M
 }
 
 /**
- * Marathon-LB reads from it which of two versions is newer. Only deployments write it, so it is no
- * part of what people compare (mesosphere/marathon-lb Longhelp.md).
+ * The label from which Marathon-LB learns which of two versions is newer. Only deployments write it, so comparisons
+ * ignore it (mesosphere/marathon-lb Longhelp.md).
  */
 export const startedAtLabel = 'HAPROXY_DEPLOYMENT_STARTED_AT'
 
@@ -45,8 +45,8 @@ export function withoutStartLabel(definition: Definition): Definition {
 }
 
 /**
- * Empty if Marathon would change nothing. Returns only names: env may hold secrets.
- * Without settings, a role that is left out equals any other.
+ * Returns the names of the fields that Marathon would change. Values are not returned, because env may hold secrets.
+ * Without `settings`, an omitted role equals any other.
  */
 export function differingFields(
   kind: Kind,
@@ -66,7 +66,10 @@ export function differingFields(
     .toSorted()
 }
 
-/** In place of 0, Marathon first takes ports of its range that the app had (AssignDynamicServiceLogic). */
+/**
+ * Replaces service port 0 as Marathon does: it first reuses ports in its range that the app had before
+ * (AssignDynamicServiceLogic).
+ */
 function keepServicePorts(
   app: Definition,
   before: Definition,
@@ -87,7 +90,7 @@ export function instancesOf(kind: Kind, definition: Definition): number {
   return isObject(scaling) && typeof scaling.instances === 'number' ? scaling.instances : 1
 }
 
-/** What an operator has to provide before it can run. */
+/** Returns what an operator must provide before the app can run. */
 export function needsOf(definition: Definition, settings: MarathonSettings, isNew: boolean): readonly string[] {
   const top = new LocatedValue(definition)
   const needs: string[] = []

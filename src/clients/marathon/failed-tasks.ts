@@ -9,7 +9,7 @@ const app = z.object({
   lastTaskFailure: z.object({ slaveId: z.string().optional() }).optional(),
 })
 
-/** Their ids in Mesos. @throws UnexpectedAnswer */
+/** Returns the Mesos ids of the agents on which unhealthy apps last had a task fail. @throws UnexpectedAnswer */
 export async function agentsOfFailedTasks(marathon: Service): Promise<readonly string[]> {
   const path = '/v2/apps?embed=apps.counts&embed=apps.lastTaskFailure'
   const { apps } = await askBigJson(marathon, path, z.object({ apps: z.array(app) }))

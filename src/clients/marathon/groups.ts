@@ -10,7 +10,10 @@ import type { GroupSettings } from './rules/settings.ts'
 const everything = 'embed=group.groups&embed=group.apps&embed=group.pods'
 export const groupsPath = `/v2/groups?${everything}`
 
-/** Keeps unknown fields. The id becomes the path of a request, and the name of a file. */
+/**
+ * The schema of an app or pod. Unknown fields are kept. The id is validated because it becomes a request path and a
+ * file name.
+ */
 export const definition = z.record(z.string(), z.custom<Json>(isJson, 'is not JSON')).and(z.object({ id: appId }))
 export type Definition = z.output<typeof definition>
 
@@ -42,7 +45,7 @@ export const rootGroup = (marathon: Service): Promise<Group> => askBigJson(marat
 
 const pathOf = (id: string): string => `/v2/groups${encodeURI(id)}`
 
-/** Undefined if there is none. @throws UnexpectedAnswer */
+/** Returns a group, or undefined if it does not exist. @throws UnexpectedAnswer */
 export async function currentGroup(
   marathon: Service,
   id: string,
@@ -53,10 +56,13 @@ export async function currentGroup(
   return answer.status === 404 ? undefined : readJson(marathon, path, answer, group)
 }
 
-/** Creates it if needed. It keeps its apps and groups, but not an `enforceRole` that is left out. @throws UnexpectedAnswer */
+/**
+ * Creates or updates a group. Marathon keeps its apps and subgroups, but resets an omitted `enforceRole`.
+ * @throws UnexpectedAnswer
+ */
 export const setGroup = (marathon: Service, settings: GroupSettings): Promise<string> =>
   beginDeployment(marathon, 'PUT', pathOf(settings.id), settings)
 
-/** With everything in it. @throws UnexpectedAnswer */
+/** Deletes a group with everything in it. @throws UnexpectedAnswer */
 export const deleteGroup = (marathon: Service, id: string): Promise<string> =>
   beginDeployment(marathon, 'DELETE', `${pathOf(id)}?force=false`)

@@ -1,6 +1,6 @@
 // Ids of apps, pods and groups (mesosphere/marathon state/PathId.scala).
 
-/** `../db` in `/shop/eu` is `/shop/db`. */
+/** Resolves an id against a base group: `../db` in `/shop/eu` is `/shop/db`. */
 export function absolute(id: string, base = '/'): string {
   const parts: string[] = []
   for (const part of (id.startsWith('/') ? id : `${base}/${id}`).split('/')) {
@@ -16,7 +16,7 @@ export const isWithin = (id: string, group: string): boolean =>
 
 export const groupOf = (id: string): string => id.slice(0, id.lastIndexOf('/')) || '/'
 
-/** From the top-level group down, without the root. */
+/** Returns the ids of the enclosing groups from the top level down, without the root. */
 export const groupsAround = (id: string): readonly string[] =>
   [...id.matchAll(/(?<!^)\//g)].map(({ index }) => id.slice(0, index))
 

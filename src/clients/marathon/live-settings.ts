@@ -1,4 +1,4 @@
-// Asks Marathon for what decides how it reads a definition.
+// Fetches the Marathon settings that affect how it interprets a definition.
 import { z } from 'zod'
 import { askJson, type Service } from '../http/service.ts'
 import { type AppsAndGroups, contentsOf } from './apps-in-groups.ts'
@@ -27,7 +27,7 @@ async function flagsOf(marathon: Service): Promise<MarathonSettings> {
     minor: Number(/^v?1\.(\d+)/.exec(version)?.[1] ?? dcosSettings.minor),
     role: config.mesos_role ?? '*',
     features: config.features,
-    // Null if there is none; old versions don't tell.
+    // Marathon returns null if there is no default network. Old versions omit the field.
     defaultNetwork:
       config.default_network_name === null ? undefined : (config.default_network_name ?? dcosSettings.defaultNetwork),
     bridgeName: config.mesos_bridge_name,
@@ -48,7 +48,7 @@ export async function readLiveMarathon(marathon: Service): Promise<LiveMarathon>
   return { ...contents, settings: withGroups(flags, contents.groups) }
 }
 
-/** Enough for one app or pod. @throws UnexpectedAnswer */
+/** Fetches only the settings needed to interpret one app or pod. @throws UnexpectedAnswer */
 export async function settingsForApp(marathon: Service, id: string): Promise<MarathonSettings> {
   const [top] = groupsAround(id)
   const [flags, group] = await Promise.all([flagsOf(marathon), top && currentGroup(marathon, top, 'without apps')])

@@ -1,13 +1,13 @@
 // Asks the HAProxy of a Marathon-LB which servers it sends traffic to.
 import { type Service, UnexpectedAnswer } from '../http/service.ts'
 
-/** mesosphere/marathon-lb config.py, `listen stats`. */
+/** The port of HAProxy's statistics (`listen stats` in mesosphere/marathon-lb config.py). */
 export const statsPort = 9090
 
 export interface HaproxyServer {
-  /** `10_0_0_21_31005`: the task's host, for some networks its address, and its port. */
+  /** The task's host, on some networks its address, and its port, such as `10_0_0_21_31005`. */
   readonly name: string
-  /** `out`: gets no new connections. `down`: should get some, and fails its health check. */
+  /** An `out` server gets no new connections. A `down` server should get some, but fails its health check. */
   readonly is: 'up' | 'out' | 'down'
   /** Open and waiting connections. */
   readonly connections: number
@@ -15,7 +15,10 @@ export interface HaproxyServer {
 
 const statsPath = '/haproxy?stats;csv'
 
-/** HAProxy's management guide, 9.1 "CSV format". @throws UnexpectedAnswer */
+/**
+ * Returns the backend servers from HAProxy's statistics (management guide, 9.1 "CSV format").
+ * @throws UnexpectedAnswer
+ */
 export async function haproxyServers(balancer: Service): Promise<readonly HaproxyServer[]> {
   const [head = '', ...rows] = (await textOf(balancer, statsPath)).split('\n')
   const names = head.replace(/^# /, '').split(',')
@@ -36,21 +39,22 @@ export async function haproxyServers(balancer: Service): Promise<readonly Haprox
     })
 }
 
-/** Such as `UP`, `UP 1/3`, `no check`, `MAINT`, `DOWN 1/2`. */
+/** Parses an HAProxy status such as `UP`, `UP 1/3`, `no check`, `MAINT` or `DOWN 1/2`. */
 const standingOf = (status: string): HaproxyServer['is'] =>
   /^(UP|no check|OPEN)/.test(status) ? 'up' : /^(MAINT|DRAIN)/.test(status) ? 'out' : 'down'
 
 const processesPath = '/_haproxy_getpids'
 
 /**
- * After each change of its servers, Marathon-LB starts a new process. The one before stays until
- * its last connection ends, and is in no statistics (mesosphere/marathon-lb README, "Zero-downtime
- * Deployments"). @throws UnexpectedAnswer
+ * True if an old HAProxy process is still running. Marathon-LB starts a new process after each change of its servers.
+ * The old one stays until its last connection ends, and appears in no statistics (mesosphere/marathon-lb README,
+ * "Zero-downtime Deployments").
+ * @throws UnexpectedAnswer
  */
 export async function hasOldConnections(balancer: Service): Promise<boolean> {
   const text = (await textOf(balancer, processesPath)).trim()
   if (!/^\d+( \d+)*$/.test(text)) throw unexpected(balancer, processesPath, 'something else than process ids')
-  // One that serves, and one that starts it (since Marathon-LB 1.12; zdd.py check_haproxy_reloading).
+  // Two processes are normal: one serves, and one starts it (since Marathon-LB 1.12; zdd.py check_haproxy_reloading).
   return text.split(' ').length > 2
 }
 

@@ -1,7 +1,7 @@
-// A value in an app definition, with its place.
+// A value in an app definition, together with its path.
 import { isObject } from '../../base/same-json.ts'
 
-// Missing values and wrong types read as undefined, so that no definition breaks a rule.
+// Missing values and values of the wrong type read as undefined, so that no definition can make a rule throw.
 
 type Key = string | number
 

@@ -24,14 +24,14 @@ export async function marathonInfo(marathon: Service): Promise<MarathonInfo> {
   return { version, leader: seen.leader ?? null, frameworkId: seen.frameworkId ?? null }
 }
 
-/** @throws if this instance does not answer, whoever leads */
+/** Checks that this Marathon instance answers, whether or not it is the leader. @throws if it does not */
 export async function marathonRuns(marathon: Service): Promise<true> {
   const { status } = await marathon.ask({ path: '/ping' })
   if (status !== 200) throw new UnexpectedAnswer(marathon, '/ping', status, String(status))
   return true
 }
 
-/** Of what `leader` names; undefined if nobody leads. */
+/** Returns the host part of `leader`, or undefined if there is no leader. */
 export const addressOf = (leader: string | null): string | undefined => leader?.replace(/:\d+$/, '') || undefined
 
 const affected = z.array(z.string()).default([])
@@ -39,7 +39,7 @@ const deployment = z.object({
   id: z.string(),
   affectedApps: affected,
   affectedPods: affected,
-  /** When it began, ISO 8601. */
+  /** The deployment's start time, in ISO 8601. */
   version: z.string().optional(),
 })
 export type Deployment = z.output<typeof deployment>
@@ -60,7 +60,10 @@ export interface App extends Omit<z.output<typeof app>, 'container'> {
   readonly isPod?: true
 }
 
-/** Pods too: Marathon lists them apart, but none has the id of an app. @throws UnexpectedAnswer */
+/**
+ * Returns all apps and pods. Marathon lists pods separately, but a pod never has the id of an app.
+ * @throws UnexpectedAnswer
+ */
 export async function apps(marathon: Service): Promise<readonly App[]> {
   const [found, ofPods] = await Promise.all([
     askBigJson(marathon, '/v2/apps?embed=apps.counts', z.object({ apps: z.array(app) })),

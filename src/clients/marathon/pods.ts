@@ -20,15 +20,18 @@ const pod = z.object({
 export interface Pod {
   readonly id: string
   readonly status: string
-  /** How many there should be. */
+  /** The desired number of instances. */
   readonly instances: number
   readonly running: number
-  /** Of those that run. */
+  /** The number of running instances that are unhealthy. */
   readonly unhealthy: number
   readonly images: readonly string[]
 }
 
-/** Marathon before 1.4 has no pods. @throws UnexpectedAnswer */
+/**
+ * Returns the status of all pods, or an empty list for Marathon before 1.4, which has none.
+ * @throws UnexpectedAnswer
+ */
 export async function pods(marathon: Service): Promise<readonly Pod[]> {
   const answer = await marathon.ask({ path, big: true })
   if (answer.status === 404) return []

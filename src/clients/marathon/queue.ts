@@ -1,4 +1,4 @@
-// Apps and pods whose next instance Marathon has not started yet.
+// Reads Marathon's launch queue: apps and pods whose next instance has not started yet.
 import { z } from 'zod'
 import { askBigJson, type Service } from '../http/service.ts'
 
@@ -21,15 +21,18 @@ const queue = z.object({
 
 export interface Queued {
   readonly id: string
-  /** When it began to wait; undefined before Marathon 1.5. */
+  /** The time at which it was queued. Undefined before Marathon 1.5. */
   readonly since: Date | undefined
-  /** `for-offers`: no agent offers what it needs. `after-failures`: instances ended too soon, so the next one starts later. */
+  /**
+   * The reason for waiting. `for-offers`: no agent offers the resources. `after-failures`: instances exited too soon,
+   * so the next launch is delayed.
+   */
   readonly waits: 'for-offers' | 'after-failures'
   /** Why Marathon declined the offers that came closest, such as `InsufficientCpus`. */
   readonly declinedFor?: string
 }
 
-/** mesosphere/marathon docs/docs/rest-api, `/v2/queue`. @throws UnexpectedAnswer */
+/** Fetches `/v2/queue` (mesosphere/marathon docs/docs/rest-api). @throws UnexpectedAnswer */
 export async function queued(marathon: Service): Promise<readonly Queued[]> {
   const { queue: all } = await askBigJson(marathon, '/v2/queue', queue)
   return all.flatMap(({ app, pod, since, delay, processedOffersSummary }) => {

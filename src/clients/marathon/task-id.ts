@@ -1,8 +1,8 @@
-// Which app or pod a task belongs to, by its id.
+// Derives from a task's id which app or pod it belongs to.
 
 export interface InstanceOfApp {
   readonly app: string
-  /** All containers of a pod's instance share it. */
+  /** The instance id, which all containers of a pod instance share. */
   readonly instance: string
 }
 
@@ -12,7 +12,7 @@ export interface InstanceOfApp {
  */
 const pattern = /^(.+?)\.((?:instance-|marathon-)?[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})(?:[._].*)?$/
 
-/** Undefined for a task that Marathon did not start. */
+/** Returns the app and instance in a task id, or undefined if Marathon did not start the task. */
 export function instanceOfTask(id: string): InstanceOfApp | undefined {
   const [, app, instance] = pattern.exec(id) ?? []
   return app && instance ? { app: `/${app.replaceAll('_', '/')}`, instance } : undefined

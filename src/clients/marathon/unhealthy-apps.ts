@@ -15,7 +15,7 @@ const app = z.object({
 })
 const apps = z.object({ apps: z.array(app) })
 
-/** What is wrong with them, in words; empty if all are healthy. */
+/** Returns a phrase for each of the given apps and pods that is unhealthy. Empty if all are healthy. */
 export async function findUnhealthy(
   marathon: Service,
   wanted: { readonly apps: readonly string[]; readonly pods: readonly string[] },
@@ -35,7 +35,7 @@ export async function findUnhealthy(
   ]
 }
 
-/** In words; undefined if nothing is known. */
+/** Describes how many instances are running, or returns undefined if the app or pod is not found. */
 export async function deploymentProgress(
   marathon: Service,
   kind: 'app' | 'pod',

@@ -1,10 +1,10 @@
-// Tells what deployments wait for.
+// Explains what Marathon's deployments are waiting for.
 import { listSome } from '../../base/text/list-some.ts'
 import type { Service } from '../http/service.ts'
 import type { Deployment } from './marathon.ts'
 import { type Queued, queued } from './queue.ts'
 
-/** mesosphere/mesos/NoOfferMatchReason.scala */
+/** Plain words for Marathon's reasons to decline an offer (mesosphere/mesos/NoOfferMatchReason.scala). */
 const needs = new Map([
   ['UnfulfilledRole', 'resources of its role'],
   ['UnfulfilledConstraint', 'an agent that satisfies its constraints'],
@@ -22,7 +22,10 @@ const sayWaiting = ({ id, waits, declinedFor = '' }: Queued): string =>
     ? `${id} keeps failing`
     : `${id} waits for ${needs.get(declinedFor) ?? 'an offer from Mesos'}`
 
-/** For those that can't start an instance: `/shop/web waits for memory`. Empty if Marathon doesn't tell. */
+/**
+ * Returns the deployments that can't start an instance, with a reason such as `/shop/web waits for memory`. Empty if
+ * Marathon's queue can't be read.
+ */
 export async function waitingDeployments(
   marathon: Service,
   running: readonly Deployment[],
@@ -34,7 +37,7 @@ export async function waitingDeployments(
   })
 }
 
-/** The end of a sentence about deployments, from its colon on. Empty if none waits. */
+/** Formats the reasons as a sentence suffix that starts with a colon. Empty if no deployment is waiting. */
 export function sayWhyWaiting(waiting: readonly { readonly reason: string }[]): string {
   const reasons = waiting.map(({ reason }) => reason)
   return reasons.length > 0 ? `: ${listSome(reasons, '; ')}` : ''

@@ -1,4 +1,4 @@
-// Shortens a definition to what people want to read in a file.
+// Removes default values from a definition, so that it is easy to read in a file.
 import { isObject, type Json } from '../../base/same-json.ts'
 import { asMarathonShows, definitionOf, withoutStartLabel } from './definition.ts'
 import type { Definition } from './groups.ts'
@@ -7,14 +7,14 @@ import { type Kind, shapesOf } from './rules/interpret.ts'
 import type { MarathonSettings } from './rules/settings.ts'
 import { defaultOf, type FieldShapes, isLikeNone, type Shape, shapeFor } from './rules/shape.ts'
 
-/** People look for these, even if they have their default. */
+/** Fields that are kept even at their default value, because readers look for them. */
 const alwaysShown =
   /^(instances|cpus|mem|type|mode|name|path|protocol|port|\w+Port|portName|\w+AfterSeconds|\w+Capacity)$/
 
-/** Leaves out what Marathon would fill in again; sorts fields by name, the id first. */
+/** Removes the fields that Marathon would fill in again, and sorts the rest by name, with the id first. */
 export function withoutDefaults(kind: Kind, definition: Definition, settings: MarathonSettings): Definition {
   const full = withoutStartLabel(definitionOf(definition))
-  // Its default depends on the volumes.
+  // The default of `upgradeStrategy` depends on the volumes.
   const { upgradeStrategy, ...rest } = full
   const isUsual =
     canonicalText(asMarathonShows(kind, rest, settings).upgradeStrategy) === canonicalText(upgradeStrategy)

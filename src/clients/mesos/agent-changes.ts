@@ -1,18 +1,18 @@
-// Finds changed attributes and resources with which Mesos lets no agent start again.
-// Source: apache/mesos src/slave/compatibility.cpp and docs/attributes-resources.md.
+// Finds changes to attributes and resources that would prevent a Mesos agent from restarting. Source: apache/mesos
+// src/slave/compatibility.cpp and docs/attributes-resources.md.
 import { z } from 'zod'
 import { Failed } from '../../base/errors.ts'
 import { jsonOf } from '../http/service.ts'
 
-/** Far more than any agent has. */
+/** A limit on the length of a flag's value, far above that of any real agent. */
 const mostCharacters = 16_384
 
-/** `equal`: nothing may change. `additive`, since Mesos 1.5: nothing may go or get less. */
+/** `equal`: nothing may change. `additive`, since Mesos 1.5: nothing may be removed or reduced. */
 export type ReconfigurationPolicy = 'equal' | 'additive'
 
 /**
- * Both texts as in the agent's flags. @returns e.g. `rack is r1 and would become r2`; empty if the
- * agent starts again
+ * Compares the old and new value of an agent's flag.
+ * @returns the changes that Mesos would reject, e.g. `rack is r1 and would become r2`; empty if the agent would restart
  */
 export function refusedChanges(
   flag: 'attributes' | 'resources',
@@ -22,7 +22,7 @@ export function refusedChanges(
 ): readonly string[] {
   const [longest] = [was, becomes].toSorted((a, b) => b.length - a.length)
   if (longest && longest.length > mostCharacters) throw new Failed(`its ${flag} have ${longest.length} characters`)
-  // Mesos shows what it read from the file, not the file's name.
+  // A file can't be compared: Mesos reports what it read from the file, not the file's name.
   if (becomes.startsWith('file://')) return []
   const [before, after] = [entriesOf(was), entriesOf(becomes)]
   const names = new Set([...before.keys(), ...(policy === 'equal' ? after.keys() : [])])
@@ -49,7 +49,7 @@ const resources = z.array(
   }),
 )
 
-/** `rack:r1;zone:a`, `cpus:4;ports:[1-2]`, or resources as JSON. */
+/** Parses `rack:r1;zone:a`, `cpus:4;ports:[1-2]`, or resources as JSON. */
 function entriesOf(text: string): ReadonlyMap<string, string> {
   const { data } = resources.safeParse(jsonOf(text))
   if (data)
@@ -77,7 +77,7 @@ function contains(next: string, old: string, mayGrow: boolean): boolean {
   return spansIn(old).every(([begin, end]) => spans.some(([from, to]) => from <= begin && end <= to))
 }
 
-/** Neighbours are one span: `[1-10, 11-20]` is `[1-20]`. */
+/** Parses ranges and merges adjacent ones: `[1-10, 11-20]` becomes `[1-20]`. */
 function spansIn(text: string): readonly (readonly [number, number])[] {
   const spans = [...text.matchAll(/(?<!\d)(\d{1,15})-(\d{1,15})/g)].map(
     ([, begin, end]) => [Number(begin), Number(end)] as const,

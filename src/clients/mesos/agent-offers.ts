@@ -16,17 +16,17 @@ const agents = z.object({
   ),
 })
 
-/** Memory and disk in MB. */
+/** Amounts of resources. Memory and disk are in MB. */
 export type AgentSize = Readonly<z.output<typeof size>>
 
 export interface AgentOffers {
   readonly hostname: string
   readonly attributes: Readonly<Record<string, string>>
-  /** By role, used or not. `*`: reserved for nobody. */
+  /** The agent's resources by role, whether in use or not. `*` means unreserved. */
   readonly resources: readonly (readonly [role: string, AgentSize])[]
 }
 
-/** Asks the leading master. @throws UnexpectedAnswer */
+/** Fetches every agent's attributes and resources from the leading master. @throws UnexpectedAnswer */
 export async function agentOffers(master: Service): Promise<readonly AgentOffers[]> {
   const { slaves } = await askBigJson(master, '/slaves', agents)
   return slaves.map(({ hostname, attributes, unreserved_resources: unreserved, reserved_resources: reserved }) => ({

@@ -1,4 +1,4 @@
-// The agents that the leading master lists: where they are, how they stand, and how much of them is in use. Read-only.
+// Reads the agents that the leading master lists: their addresses, states and utilization. Read-only.
 import { z } from 'zod'
 import type { AgentStanding } from '../../plan/facts/agent-standing.ts'
 import { askBigJson, askJson, type Service } from '../http/service.ts'
@@ -15,7 +15,7 @@ const agents = z.object({
       id: z.string(),
       pid: z.string(),
       active: z.boolean(),
-      /** These two since Mesos 1.9. */
+      /** `deactivated` and `drain_info` exist since Mesos 1.9. */
       deactivated: z.boolean().default(false),
       drain_info: z.object({ state: z.string() }).optional(),
       version: z.string().optional(),
@@ -23,11 +23,14 @@ const agents = z.object({
       used_resources: resources,
     }),
   ),
-  /** After a change of leader: agents of the registry that have not registered again yet, for ten minutes at least. */
+  /**
+   * Agents in the registry that have not re-registered since the leader changed. Mesos waits at least ten minutes for
+   * them.
+   */
   recovered_slaves: z.array(z.object({ id: z.string(), hostname: z.string() })).default([]),
 })
 
-/** Shares from 0 to 1 of what the agent offers. */
+/** The fraction of each of the agent's resources that is in use, from 0 to 1. */
 export interface Utilization {
   readonly cpus: number
   readonly memory: number
@@ -37,26 +40,26 @@ export interface Utilization {
 export interface MesosAgent {
   readonly id: string
   /**
-   * From its pid, `slave(1)@10.0.0.5:5051`. While Mesos waits for it after a change of leader, its
-   * host name, which is the address on DC/OS.
+   * The address in the agent's pid, such as `slave(1)@10.0.0.5:5051`. While Mesos waits for the agent to re-register,
+   * this is its host name, which on DC/OS is the address.
    */
   readonly address: string
   readonly standing: AgentStanding
-  /** Of Mesos. */
+  /** The agent's Mesos version. */
   readonly version?: string | undefined
-  /** Null for one that the leading master has not heard of since it leads. */
+  /** The agent's utilization. Null if it has not registered with the current leader yet. */
   readonly used: Utilization | null
 }
 
 /**
- * Asks the leading master. `/slaves` is much smaller than `/state`.
+ * Fetches the agents from the leading master's `/slaves`, which is much smaller than `/state`.
  * @throws UnexpectedAnswer on a standby (307), or if no leader is known (503)
  */
 export async function registeredAgents(master: Service): Promise<readonly MesosAgent[]> {
   const { slaves, recovered_slaves: awaited } = await askBigJson(master, '/slaves', agents)
-  // Of these the master lists little more than the name.
+  // `/slaves` has little more than the name of an agent that has not re-registered, so read the registry too.
   const { agents: kept = [], gone = [] } = awaited.length > 0 ? await registryOf(master) : {}
-  // One that is marked gone stays among them until the next change of leader (MESOS-9739).
+  // An agent that is marked gone stays in `recovered_slaves` until the next change of leader (MESOS-9739).
   const goneIds = new Set(gone.map(({ id }) => id))
   const deactivated = new Set(kept.flatMap(agent => (agent.deactivated ? [agent.id] : [])))
   return [
@@ -78,7 +81,7 @@ export async function registeredAgents(master: Service): Promise<readonly MesosA
   ]
 }
 
-/** Whether the leader knows it only from the registry, and waits for it to register again. */
+/** True if the leader knows the agent only from the registry, and is waiting for it to register again. */
 export const isAwaited = ({ used }: MesosAgent): boolean => used === null
 
 /** `slave(1)@10.0.0.5:5051` → `10.0.0.5`. */

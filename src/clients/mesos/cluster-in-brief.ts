@@ -1,4 +1,4 @@
-// The cluster in brief, by the small answers of the leading master: what agents have and use, frameworks, and their roles.
+// Summarizes the cluster from the leading master's small endpoints: agents' resources, frameworks and roles.
 import { z } from 'zod'
 import { askBigJson, type Service } from '../http/service.ts'
 
@@ -24,26 +24,29 @@ export type Amounts = z.output<typeof amounts>
 
 export interface AgentInBrief {
   readonly hostname: string
-  /** Names only; `fault domain` if it has one. Without those that DC/OS itself sets. */
+  /** The names of the agent's attributes, except those that DC/OS sets. Includes `fault domain` if it has one. */
   readonly attributes: readonly string[]
   readonly has: Amounts
   readonly uses: Amounts
-  /** By role. */
+  /** The reserved resources, by role. */
   readonly reserved: Readonly<Record<string, Amounts>>
-  /** An operator keeps new tasks away from it. */
+  /** True if an operator has stopped new tasks from being scheduled on the agent. */
   readonly deactivated: boolean
 }
 
 export interface ClusterInBrief {
   readonly agents: readonly AgentInBrief[]
-  /** Registered ones whose scheduler is not there, or takes no offers: by name. */
+  /** The names of registered frameworks whose scheduler is disconnected or takes no offers. */
   readonly lostFrameworks: readonly string[]
 }
 
-/** For public agents, and since DC/OS 2.1 the operating system. */
+/** The attributes that DC/OS sets itself: for public agents and, since DC/OS 2.1, for the operating system. */
 const byInstallation: readonly string[] = ['public_ip', 'os']
 
-/** `/state-summary` counts tasks instead of listing them. @throws UnexpectedAnswer */
+/**
+ * Fetches `/state-summary`, which is small because it counts tasks instead of listing them.
+ * @throws UnexpectedAnswer
+ */
 export async function clusterInBrief(leader: Service): Promise<ClusterInBrief> {
   const { slaves, frameworks } = await askBigJson(leader, '/state-summary', summary)
   return {

@@ -1,4 +1,4 @@
-// The frameworks that the leading master knows, and those it remembers. Read-only.
+// Lists the leading master's current and removed frameworks. Read-only.
 import { z } from 'zod'
 import { askBigJson, type Service } from '../http/service.ts'
 
@@ -7,29 +7,29 @@ const framework = z.object({
   name: z.string(),
   active: z.boolean(),
   connected: z.boolean(),
-  /** Of a framework with one role; others list them. */
+  /** Set for a framework with a single role. Other frameworks have `roles`. */
   role: z.string().optional(),
   roles: z.array(z.string()).optional(),
   unregistered_time: z.number().default(0),
   tasks: z.array(z.unknown()).default([]),
-  /** They may come back with their agent. */
+  /** Unreachable tasks may come back with their agent. */
   unreachable_tasks: z.array(z.unknown()).default([]),
 })
 const answer = z.object({
   frameworks: z.array(framework),
-  /** Removed since this master leads; the next leader knows none of them. */
+  /** The frameworks removed since this master became the leader. The next leader will not know them. */
   completed_frameworks: z.array(framework).default([]),
 })
 
 export interface MesosFramework {
   readonly id: string
   readonly name: string
-  /** inactive: Mesos waits for its scheduler, or doesn't make it offers. */
+  /** `inactive` means that Mesos is waiting for the framework's scheduler, or makes it no offers. */
   readonly is: 'registered' | 'inactive' | 'removed'
   readonly connected: boolean
   readonly roles: readonly string[]
   readonly tasks: number
-  /** ISO 8601; null unless it was removed. */
+  /** The time of removal in ISO 8601, or null if the framework was not removed. */
   readonly removedAt: string | null
 }
 

@@ -4,11 +4,11 @@ import type { Service } from '../http/service.ts'
 import { operatorCall } from './operator-call.ts'
 import type { Resource } from './reservations.ts'
 
-/** Their data is deleted. @throws UnexpectedAnswer, also where a task uses one */
+/** Destroys persistent volumes and deletes their data. @throws UnexpectedAnswer, for example if a task is using one */
 export const destroyVolumes = (master: Service, agent: string, volumes: readonly Resource[]): Promise<void> =>
   operatorCall(master, { type: 'DESTROY_VOLUMES', destroy_volumes: { agent_id: { value: agent }, volumes } }, 202)
 
-/** @throws UnexpectedAnswer, also where a volume is among them */
+/** Releases reservations on an agent. @throws UnexpectedAnswer, for example if they include a volume */
 export const unreserve = (master: Service, agent: string, resources: readonly Resource[]): Promise<void> =>
   operatorCall(
     master,

@@ -2,7 +2,7 @@
 import type { Service } from '../http/service.ts'
 import { operatorCall } from './operator-call.ts'
 
-/** The first version that knows this call (apache/mesos docs/operator-http-api.md, MARK_AGENT_GONE). */
+/** The first Mesos version that supports this call (apache/mesos docs/operator-http-api.md, MARK_AGENT_GONE). */
 export const marksGoneSince = '1.5'
 
 /** @throws UnexpectedAnswer */

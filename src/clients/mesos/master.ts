@@ -15,13 +15,16 @@ export interface MasterHealth {
   /** `registrar/log/ensemble_size`: masters that take part in the registry's log. */
   readonly logMembers: number | undefined
   readonly uptimeSeconds: number
-  /** Agents that the leader has lost. A standby reports none. */
+  /** The number of agents that the leader can't reach. A standby reports 0. */
   readonly unreachable: number
-  /** What tasks and reservations take of the agents' resources, 0 to 1; a standby knows of no agents. */
+  /** The fraction (0 to 1) of the agents' resources that tasks and reservations use. A standby knows of no agents. */
   readonly used: { readonly cpus: number; readonly memory: number; readonly disk: number }
 }
 
-/** Such a leader looks healthy, but exits within seconds (seen on Mesos 1.12). */
+/**
+ * True if too few masters take part in the log. Such a leader looks healthy, but exits within seconds (seen on Mesos
+ * 1.12).
+ */
 export const hasLostMajority = ({ logMembers }: Pick<MasterHealth, 'logMembers'>, masters: number): boolean =>
   logMembers !== undefined && logMembers <= masters / 2
 
@@ -53,9 +56,8 @@ export async function clusterName(master: Service): Promise<string | undefined> 
 }
 
 /**
- * The host in the `Location` of `/redirect` (`//host:port/…`); undefined if the master knows no
- * leader (503).
- * Can be a dead leader until its ZooKeeper session expires.
+ * Returns the leader according to this master: the host in the `Location` of `/redirect` (`//host:port/…`), or
+ * undefined if it knows none (503). A dead leader is reported until its ZooKeeper session expires.
  */
 export async function leaderAccordingTo(master: Service): Promise<string | undefined> {
   const answer: ServiceAnswer = await master.ask({ path: '/redirect' })
@@ -66,7 +68,7 @@ export async function leaderAccordingTo(master: Service): Promise<string | undef
   return undefined
 }
 
-/** Every master answers `/version`. */
+/** Fetches the Mesos version. Every master answers `/version`, not only the leader. */
 export async function masterVersion(master: Service): Promise<string> {
   return (await askJson(master, '/version', z.object({ version: z.string() }))).version
 }

@@ -3,7 +3,11 @@ import { type Service, UnexpectedAnswer } from '../http/service.ts'
 
 const path = '/api/v1'
 
-/** @param wanted the status of success: 200, or 202 for changes of an agent's resources. @throws UnexpectedAnswer with what Mesos says */
+/**
+ * Sends a call to Mesos' operator API.
+ * @param wanted the expected status: 200, or 202 for changes to an agent's resources
+ * @throws UnexpectedAnswer with Mesos' message
+ */
 export async function operatorCall(master: Service, call: object, wanted: 200 | 202): Promise<void> {
   const { status, body: said } = await master.ask({ method: 'POST', path, body: JSON.stringify(call) })
   if (status === wanted) return

@@ -21,7 +21,7 @@ export interface AgentSubnets {
   readonly subnets: readonly { readonly overlay: string; readonly subnet: string | null }[]
 }
 
-/** None if the overlay network is switched off. @throws UnexpectedAnswer */
+/** Returns each agent's subnets, or an empty list if the overlay network is disabled. @throws UnexpectedAnswer */
 export async function overlaySubnets(master: Service): Promise<readonly AgentSubnets[]> {
   const answer = await master.ask({ path, big: true })
   if (answer.status === 404) return []

@@ -2,7 +2,7 @@
 import { type RegistrySummary, registry, summaryOf } from '../../formats/replicated-log/registry.ts'
 import { askBigJson, type Service } from '../http/service.ts'
 
-/** `{}` on a master that does not lead. */
+/** A master that is not the leader answers this path with `{}`. */
 const registryPath = '/registrar(1)/registry'
 
 /** @throws ZodError if it is not a registry */

@@ -1,12 +1,12 @@
-// What is reserved on the agents at runtime, persistent volumes included. Read-only.
+// Reads the agents' dynamic reservations, including persistent volumes. Read-only.
 import { z } from 'zod'
 import { askBigJson, type Service } from '../http/service.ts'
 
-/** As Mesos lists it, with every field: it wants the same back when it is to be freed. */
+/** A resource with every field that Mesos lists, because Mesos needs the same object back to free it. */
 const resource = z.looseObject({
   name: z.string(),
   scalar: z.object({ value: z.number() }).optional(),
-  /** Absent for what the agent's own flags reserve. */
+  /** Absent for static reservations, which come from the agent's own flags. */
   reservation: z.unknown().optional(),
   reservations: z.array(z.looseObject({ type: z.string().optional() })).default([]),
   disk: z.looseObject({ persistence: z.looseObject({ id: z.string() }).optional() }).optional(),
@@ -37,7 +37,7 @@ interface AgentReservations {
 
 export interface Reservations {
   readonly agents: readonly AgentReservations[]
-  /** Agents that Mesos waits for after a change of leader: what is reserved there isn't known. */
+  /** The number of agents that have not re-registered since the leader changed. Their reservations are unknown. */
   readonly awaited: number
 }
 

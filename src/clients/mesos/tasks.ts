@@ -15,17 +15,17 @@ const answer = z.object({
 
 export interface MesosTask {
   readonly id: string
-  /** The id of its agent. */
+  /** The id of the agent that runs the task. */
   readonly agent: string
-  /** Then it is listed until its framework has acknowledged that. */
+  /** True if the task has ended. Mesos lists it until its framework has acknowledged that. */
   readonly hasEnded: boolean
   readonly framework: { readonly id: string; readonly name: string; readonly connected: boolean }
 }
 
-/** apache/mesos include/mesos/mesos.proto, TaskState. */
+/** The states of a task that has not ended (TaskState in apache/mesos include/mesos/mesos.proto). */
 const running: ReadonlySet<string> = new Set(['TASK_STAGING', 'TASK_STARTING', 'TASK_RUNNING', 'TASK_KILLING'])
 
-/** Without those on unreachable agents. @throws UnexpectedAnswer */
+/** Returns all tasks, except those on unreachable agents. @throws UnexpectedAnswer */
 export async function listedTasks(master: Service): Promise<readonly MesosTask[]> {
   const { frameworks } = await askBigJson(master, '/frameworks', answer)
   return frameworks.flatMap(({ tasks, ...framework }) =>

@@ -1,17 +1,17 @@
-// Compares jobs and schedules, without what Metronome adds to them.
-// Source: dcos/metronome api/v1/models/package.scala.
+// Compares jobs and schedules, ignoring the fields that Metronome adds. Source: dcos/metronome
+// api/v1/models/package.scala.
 import { type Defaults, digestOf, isObject, type Json, sameJson } from '../../base/same-json.ts'
 import type { Job } from './metronome.ts'
 
 type Fields = Readonly<Record<string, Json>>
 
-/** Without schedules, which have a path of their own, and without past runs. */
+/** Returns the job without its past runs and its schedules, which have their own endpoint. */
 export function specOf(job: Job): Fields {
   const { schedules: _, history, historySummary, activeRuns, ...spec } = asJson(job)
   return spec
 }
 
-/** By id. */
+/** Returns the job's schedules by id. */
 export const schedulesOf = (job: Job): ReadonlyMap<string, Fields> =>
   new Map(
     job.schedules.map(schedule => {
@@ -79,8 +79,8 @@ export const jobDigests = (job: Job): readonly string[] => [
 ]
 
 /**
- * Whether each part of the job is either as before or as wanted: so before a restore, or if one was
- * interrupted.
+ * True if every part of the job is either unchanged or already restored, as before a restore or after an interrupted
+ * one.
  */
 export function isPartlyRestored(living: Job, wanted: Job | undefined, was: readonly string[]): boolean {
   const isKnown = (piece: Fields) => was.includes(digestOf(piece))

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { refusal } from '../http/refusal.ts'
 import { askBigJson, readJson, type Service } from '../http/service.ts'
 
-/** On a master. Later releases of DC/OS use the second one (dcos/dcos). */
+/** The ports that Metronome may use on a master. Later releases of DC/OS use the second (dcos/dcos). */
 export const metronomePorts = [9000, 9090] as const
 
 /** Without `embed`, schedules are left out (dcos/metronome, JobInfo.Embed). */
@@ -11,11 +11,11 @@ export const jobsPath = '/v1/jobs?embed=schedules'
 
 const schedule = z.looseObject({ id: z.string() })
 
-/** Keeps unknown fields. */
+/** The schema of a job. Unknown fields are kept. */
 const job = z.looseObject({
   id: z.string(),
   run: z.looseObject({}),
-  /** Jobs that have to succeed first. They must exist, too. */
+  /** The jobs that must succeed first. Metronome also requires that they exist. */
   dependencies: z.array(z.looseObject({ id: z.string() })).optional(),
   schedules: z.array(schedule).default([]),
 })
@@ -23,9 +23,8 @@ export const jobs = z.array(job)
 export type Job = z.output<typeof job>
 
 /**
- * Other instances forward requests and name the leader in a header (dcos/metronome
- * LeaderProxyFilter).
- * Without a leader they answer 503.
+ * True if this instance is the leader. Other instances forward requests and name the leader in a header (dcos/metronome
+ * LeaderProxyFilter), or answer 503 if there is none.
  */
 export async function leadsMetronome(metronome: Service): Promise<boolean> {
   const { status, headers } = await metronome.ask({ path: '/info' })
@@ -34,7 +33,7 @@ export async function leadsMetronome(metronome: Service): Promise<boolean> {
 
 export const allJobs = (metronome: Service): Promise<readonly Job[]> => askBigJson(metronome, jobsPath, jobs)
 
-/** With its schedules; undefined if there is none. @throws UnexpectedAnswer */
+/** Returns a job with its schedules, or undefined if it does not exist. @throws UnexpectedAnswer */
 export async function oneJob(metronome: Service, id: string): Promise<Job | undefined> {
   const path = `/v1/jobs/${encodeURIComponent(id)}?embed=schedules`
   const answer = await metronome.ask({ path })

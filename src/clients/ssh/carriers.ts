@@ -1,4 +1,4 @@
-// Remembers which SSH connection carries a TCP connection of a node.
+// Tracks the SSH connection through which each TCP connection to a node is tunnelled.
 import type { Duplex } from 'node:stream'
 import type { SshConnection } from './connection.ts'
 
@@ -12,8 +12,9 @@ export function carriedBy(line: SshConnection, connection: Duplex): Duplex {
 export const carrierOf = (connection: Duplex): SshConnection | undefined => carriers.get(connection)
 
 /**
- * Awaits a conversation with a service. To its client, a lost or stalled SSH connection looks like a service that hangs up or
- * keeps silent. @throws SshConnectionLost or Unreachable in that case, otherwise what `conversation` throws
+ * Awaits a request to a service, and reports an SSH failure as such. To the client, a lost or stalled SSH connection
+ * looks like a service that hangs up or stays silent.
+ * @throws SshConnectionLost or Unreachable in that case, otherwise whatever `conversation` throws
  */
 export async function blamingCarrier<T>(connection: Duplex, conversation: Promise<T>): Promise<T> {
   const began = performance.now()

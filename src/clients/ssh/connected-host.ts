@@ -18,7 +18,7 @@ import { runOver } from './run-script.ts'
 
 const usualOutput = 4 * 1024 * 1024
 
-/** `put` is for scripts and settings, not for data. */
+/** `put` is meant for small files such as scripts and settings, so a fixed time limit is enough. */
 const putTimeoutMs = 60_000
 
 /**
@@ -45,7 +45,7 @@ export class ConnectedHost implements Host {
   readonly #sudoPassword: Secret | undefined
   #forwards = true
 
-  /** @param relays for a node whose sshd does not forward */
+  /** @param relays the fallback for a node whose sshd does not allow TCP forwarding */
   constructor(
     name: string,
     address: string,

@@ -25,7 +25,10 @@ const sessionsAtOnce = 8
 /** sshd still counts a session for a moment after its channel closed. */
 const sessionRetryDelayMs = 50
 
-/** For a peer that sends, but never answers a ping. 2 MiB for each of five nodes pass in this time at 140 kbit/s. */
+/**
+ * The time limit for a peer that sends data but never answers a ping. It is enough for 2 MiB to each of five nodes at
+ * 140 kbit/s.
+ */
 const maxRoundTripMs = 600_000
 
 export interface Limits {
@@ -53,14 +56,14 @@ export class SshConnection {
     this.#client = client
     client.on('error', error => this.#drop(error.message))
     client.on('close', () => this.#drop('the connection was closed'))
-    // A tunnel stays half open when the node hangs up.
+    // Close our side too, because a tunnel stays half open when the node hangs up.
     client.on('end', () => this.close('the connection was closed'))
     heartbeat.start(why => this.close(why))
   }
 
   /**
-   * Tests the line. Undefined if it has been answering promptly since `time`, of `performance.now()`: then silence since that time
-   * is that of a script or a service.
+   * Pings the connection, and returns an error if it is lost or has lagged since `time` (from `performance.now()`).
+   * Undefined means that a script or service, not SSH, is to blame for any silence.
    */
   async troubleSince(time: number): Promise<NodeError | undefined> {
     const over = new AbortController()
@@ -76,7 +79,7 @@ export class SshConnection {
     })
   }
 
-  /** The reason, once the connection is lost. */
+  /** The error with which the connection was lost, or undefined while it is open. */
   get dropped(): NodeError | undefined {
     return this.#dropped
   }
@@ -126,7 +129,7 @@ export class SshConnection {
     }
   }
 
-  /** The same, without waiting for the sessions of others. Undefined if there is no room for one more. */
+  /** Like `exec`, but returns undefined instead of waiting for a free session. */
   async execIfFree(command: string, limits: Limits): Promise<Awaited<ReturnType<SshConnection['exec']>> | undefined> {
     if (this.#sessions === 0) return this.exec(command, limits)
     if (this.#sessions >= sessionsAtOnce) return undefined
@@ -142,7 +145,10 @@ export class SshConnection {
     }
   }
 
-  /** `taken` if sshd allows no more sessions: reason 2 of RFC 4254, 5.1, and 1 up to OpenSSH 7.4 (its serverloop.c). */
+  /**
+   * Opens a session. Returns `taken` if sshd allows no more: reason 2 of RFC 4254, 5.1, or reason 1 up to OpenSSH 7.4
+   * (its serverloop.c).
+   */
   #open(command: string, limits: Limits): Promise<ClientChannel | 'taken'> {
     return this.wait<ClientChannel | 'taken'>('opening a session', limits, (resolve, reject, over) => {
       this.#client.exec(command, { pty: false }, (error, opened) => {
@@ -189,8 +195,8 @@ export class SshConnection {
   }
 
   /**
-   * Also ends on a time limit, the caller's signal or a lost connection. `over()` tells whether
-   * that happened.
+   * Waits for `start` to settle, and rejects on a timeout, an abort or a lost connection. `over()` returns true once
+   * the wait has ended.
    */
   wait<T>(
     what: string,

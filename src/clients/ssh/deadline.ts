@@ -1,4 +1,4 @@
-// A time limit for work on a node, which neither a slow line nor a stalled one uses up.
+// A time limit for work on a node, which is extended while the connection is slow or stalled.
 import type { NodeError } from './errors.ts'
 
 export interface Deadline {
@@ -8,17 +8,23 @@ export interface Deadline {
 }
 
 interface Line {
-  /** Undefined if the line has been answering promptly since then. */
+  /** Returns the connection's error, or undefined if it has answered promptly since `time`. */
   troubleSince(time: number): Promise<NodeError | undefined>
 }
 
-/** So many bytes start the time again. Fewer don't, or a peer could keep us waiting with one byte at a time. */
+/**
+ * The time limit restarts after this many bytes. With a lower threshold, a peer could keep us waiting with one byte at
+ * a time.
+ */
 export const progressBytes = 32 * 1024
 
-/** How often the time starts again because the line lagged, while nothing moves. */
+/** The maximum number of restarts for a lagging connection while no data moves. */
 const maxExtensions = 2
 
-/** `expire` gets the line's error if that is to blame, and nothing if the node itself took too long. */
+/**
+ * Starts the timer. `expire` receives the connection's error if the connection is to blame, and nothing if the node
+ * itself took too long.
+ */
 export function startDeadline(line: Line, timeoutMs: number, expire: (trouble?: NodeError) => void): Deadline {
   let startedAt = performance.now()
   let bytesMoved = 0

@@ -22,9 +22,9 @@ import { ChosenKeysAgent, expandTilde, type Identity } from './identities.ts'
 import { type KnownKey, keyType, knownHostsName, verifyKey } from './known-hosts.ts'
 import { quote, quoteIfNeeded } from './quote.ts'
 
-/** From the cluster file and ~/.ssh/config. */
+/** The settings for one SSH server, from the cluster file and ~/.ssh/config. */
 export interface SshTarget {
-  /** The node's name, or the host for a jump host. */
+  /** The node's name or, for a jump host, its host name. */
   readonly name: string
   readonly host: string
   readonly port: number
@@ -36,7 +36,7 @@ export interface SshTarget {
   readonly agent?: string
   /** The lines of known_hosts about this server. */
   readonly known: readonly KnownKey[]
-  /** Where an unknown key would be added, for messages. */
+  /** The file to which an unknown key would be added. Used in messages. */
   readonly knownHostsFile: string
 }
 
@@ -49,7 +49,7 @@ const ciphers: NonNullable<Algorithms['cipher']> = [
   'chacha20-poly1305@openssh.com',
 ]
 
-/** By type of host key, strongest first (RFC 8332 for RSA). */
+/** The algorithms for each type of host key, strongest first (RFC 8332 for RSA). */
 const algorithmsOf: Readonly<Record<string, ServerHostKeyAlgorithm[]>> = {
   'ssh-ed25519': ['ssh-ed25519'],
   'ecdsa-sha2-nistp256': ['ecdsa-sha2-nistp256'],
@@ -76,7 +76,7 @@ export async function dial(target: SshTarget, pulse: Keepalive, jump?: SshConnec
   return line
 }
 
-/** Whatever the jump host found at the node's SSH port says nothing about the services there. */
+/** Always returns Unreachable: a closed or silent SSH port says nothing about the node's services. */
 function noTunnel(target: SshTarget, jump: string, error: unknown): Unreachable {
   const why =
     error instanceof PortClosed
@@ -149,7 +149,7 @@ function logIn(
     client.connect({
       sock: socket,
       username: target.user,
-      readyTimeout: 0, // the timer above covers it, and TCP too
+      readyTimeout: 0, // The timer above covers the login, and the TCP connect too.
       algorithms: { cipher: ciphers, ...(algorithms.length ? { serverHostKey: algorithms } : {}) },
       hostVerifier: (key: Buffer) => {
         refusal = keyRefusal(target, key)
@@ -199,7 +199,7 @@ function where({ name, host, port }: SshTarget): string {
   return name === host ? `${host}:${port}` : `${name} (${host}:${port})`
 }
 
-/** The line that ssh-copy-id would add. */
+/** Suggests a command that adds our key to authorized_keys, as ssh-copy-id would. */
 function acceptKey({ name, user, identities }: SshTarget): readonly string[] {
   const wire = identities.find(({ key }) => key)?.publicKey
   if (wire === undefined || !/^[a-z_][\w-]*$/i.test(user)) return []
@@ -280,7 +280,7 @@ function changed(target: SshTarget, how: string, key?: Buffer): HostKeyChanged {
       ...(key
         ? [`if the node was reinstalled, compare its key and replace it:  dcosctl node trust ${quoteIfNeeded(name)}`]
         : []),
-      // A jump host has no name of its own, and neither has any host before `init`.
+      // `node trust` needs a node name, which a jump host never has, and no host has before `init`.
       ...(key && name !== host
         ? []
         : [

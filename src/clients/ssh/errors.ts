@@ -6,7 +6,7 @@ import type { FailedProgram } from './failed-program.ts'
 import type { ScriptResult } from './host.ts'
 import type { RunningStep } from './step-state.ts'
 
-/** `node` is its name, or its address if it has no name yet. */
+/** The base class of errors about a node. `node` is its name, or its address if it has no name yet. */
 export class NodeError extends DcosctlError {
   readonly node: string
   constructor(node: string, ending: Ending) {
@@ -16,14 +16,17 @@ export class NodeError extends DcosctlError {
   }
 }
 
-/** Its message is ours alone and quotes no output, so the debug log may have it. */
+/** An error whose message quotes no output from the node, so it is safe for the debug log. */
 class LoggableError extends NodeError {
   get logText(): string {
     return this.message
   }
 }
 
-/** The way to the node or to its port failed: TCP, a tunnel, the handshake. It says nothing about a service. */
+/**
+ * The node or its port could not be reached: TCP, a tunnel or the handshake failed. This says nothing about a service's
+ * health.
+ */
 export class Unreachable extends LoggableError {}
 
 /** The connection was lost. What was running may or may not have finished. */
@@ -32,7 +35,10 @@ export class SshConnectionLost extends LoggableError {}
 /** Our own time limit passed. The script may still be running. */
 export class TimeLimitPassed extends LoggableError {}
 
-/** For waits before a service was asked, which must not read as its silence. */
+/**
+ * Converts a timeout to Unreachable. Use it for waits before a request is sent, which must not look like a silent
+ * service.
+ */
 export const timeoutAsUnreachable = (error: unknown): unknown =>
   error instanceof TimeLimitPassed ? new Unreachable(error.node, { what: error.message }) : error
 
@@ -41,7 +47,7 @@ export class Aborted extends NodeError {}
 export interface OfferedKey {
   readonly host: string
   readonly port: number
-  /** In wire format. */
+  /** The public key, in SSH wire format. */
   readonly key: Buffer
 }
 
@@ -56,7 +62,7 @@ export class HostKeyUnknown extends NodeError {
 
 /** known_hosts has another key for this host, or revokes this one. */
 export class HostKeyChanged extends NodeError {
-  /** Undefined if it is revoked, or of another type than all known ones. */
+  /** The key that the host offered. Undefined if it is revoked, or its type differs from all known keys. */
   readonly offered: KeyToTrust | undefined
   constructor(node: string, ending: Ending, offered?: KeyToTrust) {
     super(node, ending)
@@ -65,14 +71,14 @@ export class HostKeyChanged extends NodeError {
 }
 
 export interface KeyToTrust extends OfferedKey {
-  /** The known_hosts file for new keys, and those with old ones. */
+  /** The known_hosts file for new keys. `oldIn` lists the files that have old keys. */
   readonly file: string
   readonly oldIn: readonly string[]
 }
 
 export const showHostKeys = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -'
 
-/** It has the node's key and address, but no role or no cluster id. */
+/** The machine has the node's host key and address, but no role or no cluster id. */
 export class EmptyMachine extends NodeError {}
 
 export class LoginRefused extends LoggableError {}
@@ -80,7 +86,7 @@ export class LoginRefused extends LoggableError {}
 /** sudo requires a password, refuses ours, or does not know the user. */
 export class SudoRefused extends LoggableError {}
 
-/** sshd forbids TCP forwarding, and the node has no bash to do it. */
+/** sshd forbids TCP forwarding, and the node has no bash to relay the connection instead. */
 export class ForwardingRefused extends NodeError {}
 
 /** The node itself refused a connection to the port. */
@@ -98,7 +104,7 @@ export class ScriptFailed extends NodeError {
   constructor(node: string, exit: number, stderr: string, what: string, failedProgram?: FailedProgram) {
     super(node, {
       what: `${what} on ${node} ended with exit ${exit}${stderr.trim() ? `: ${endOfOutput(stderr)}` : ''}${formatFailedProgram(stderr, failedProgram)}`,
-      // The latter is what dash says when a disk is full.
+      // dash prints "I/O error" when a disk is full.
       ...(/no space left on device|I\/O error/i.test(stderr) && {
         next: [`free space on the disk that is full:  dcosctl node exec ${node} -- df -h`],
       }),
@@ -108,13 +114,13 @@ export class ScriptFailed extends NodeError {
   }
 }
 
-/** E.g. no shell after the login, or a broken HTTP answer. */
+/** The node sent something unexpected, such as no shell after the login or a broken HTTP response. */
 export class StrangeAnswer extends NodeError {}
 
 /** The cluster file or ~/.ssh/config requires something that dcosctl can't do. */
 export class NotSupported extends NodeError {}
 
-/** A newer driver was on this node: its fencing token is higher than ours. */
+/** A newer dcosctl process has taken over this node: its fencing token is higher than ours. */
 export class Fenced extends NodeError {}
 
 /** The node runs another step. Only one runs at a time. */
@@ -135,22 +141,22 @@ export function describeRunningStep(node: string, { run, part, since }: RunningS
   return `${part} of run ${run} is still running on ${node}${when}`
 }
 
-/** The end of an error output, short enough for a sentence. */
+/** Returns the end of a script's error output, short enough for a sentence. */
 export function endOfOutput(text: string): string {
   const trimmed = joinLines(text.trim(), '; ')
   return trimmed.length > 400 ? `…${trimmed.slice(-400)}` : trimmed
 }
 
-/** Why a script failed, for the middle of a sentence. */
+/** Returns the reason why a script failed, as a phrase to embed in a sentence. */
 export const failureOf = ({ exit, stderr, failedProgram }: Omit<ScriptResult, 'stdout'>): string =>
   (endOfOutput(stderr) || `exit ${exit}`) + formatFailedProgram(stderr, failedProgram)
 
-/** Empty if the program has named itself. */
+/** Names the program that failed last. Returns '' if the output already names it. */
 function formatFailedProgram(stderr: string, program: FailedProgram | undefined): string {
   if (!program || endOfOutput(stderr).includes(`${program.name}: `)) return ''
   return ` (last failed program: ${program.name}, exit ${program.exit})`
 }
 
-/** For the debug log: without any output. */
+/** Formats the exit status for the debug log, without any of the script's output. */
 export const formatExit = ({ exit, failedProgram }: Pick<ScriptResult, 'exit' | 'failedProgram'>): string =>
   `exit ${exit}${formatFailedProgram('', failedProgram)}`

@@ -2,7 +2,7 @@
 import { type AndOrList, type Command, parseShell, type ShellBlock, type Word } from './shell-syntax.ts'
 
 export interface FailedProgram {
-  /** Without its folder. */
+  /** The program's name, without its folder. */
   readonly name: string
   readonly exit: number
 }
@@ -10,7 +10,7 @@ export interface FailedProgram {
 /** Text to insert into a script, by position. */
 type Insertion = readonly [at: number, text: string]
 
-/** They print their own errors, or fail as an answer. */
+/** Builtins are not instrumented: they print their own errors, or use failure as a normal result. */
 const builtins: ReadonlySet<string> = new Set(
   `. break cd command continue echo eval exec exit export false getopts hash kill local printf pwd read readonly
    return set shift source test times trap true type ulimit umask unset wait`.split(/\s+/),
@@ -23,13 +23,13 @@ const builtins: ReadonlySet<string> = new Set(
 const prelude = (token: string): string =>
   `exec 6>&2; dcosctl_failed() { (printf '\\n${token} failed %s %d\\n' "$1" "$2" 2>/dev/null >&6) || :; return "$2"; }; `
 
-/** Most scripts are constants, and run on every node. */
+/** Caches instrumented scripts, because most are constants and run on every node. */
 const instrumented = new Map<string, string>()
 const maxInstrumented = 64
 
 /**
- * Returns the script with `{ PROGRAM … || dcosctl_failed PROGRAM $?; }` wherever a failure can end it. Its output, exit and line
- * numbers stay. A script that can't be parsed is returned as it is.
+ * Returns the script with `{ PROGRAM … || dcosctl_failed PROGRAM $?; }` wherever a failure can end it. Its output, exit
+ * code and line numbers are unchanged. A script that can't be parsed is returned as it is.
  */
 export function reportingFailures(script: string, token: string): string {
   const text = instrumented.get(script) ?? instrument(script)
@@ -45,7 +45,7 @@ function instrument(script: string): string {
   const insertions: Insertion[] = []
   const jobs: Insertion[] = []
 
-  /** Whether what follows `||` gives up, by itself or in a function. */
+  /** True if the text after `||` may end the script, directly or through a function. */
   const givesUp = (text: string): boolean =>
     /\b(?:exit|return)\b(?! 0)/.test(text) || text.split(/\W+/).some(word => functions.has(word))
 
@@ -78,9 +78,9 @@ function instrument(script: string): string {
     const isExec = words[0]?.text === 'exec'
     const name = programOf(isExec ? words.slice(1) : words)
     if (name === undefined || builtins.has(name) || functions.has(name)) return
-    // Exit 0 stands for the script's own: nothing runs after `exec`.
+    // Nothing runs after `exec`, so report beforehand. Exit code 0 is a placeholder for the script's own.
     if (isExec) insertions.push([start, `{ dcosctl_failed ${name} 0; `], [end, '; }'])
-    // Before `||`, `set -e` would not hold inside a substitution.
+    // Skip commands with a substitution: to the left of `||`, `set -e` would not apply inside it.
     else if (!hasSubstitution) insertions.push([start, '{ '], [end, ` 6>&- || dcosctl_failed ${name} $?; }`])
   }
 
@@ -91,7 +91,10 @@ function instrument(script: string): string {
     .reduce((text, [at, inserted]) => text.slice(0, at) + inserted + text.slice(at), script)
 }
 
-/** Looks behind `$as` and `timeout`. Undefined for a program in a variable, which may be a function. */
+/**
+ * Returns the program that a command runs, skipping `$as` and `timeout`. Returns undefined for a variable, which may
+ * name a function.
+ */
 function programOf(words: readonly Word[]): string | undefined {
   const texts = words.map(({ text }) => text)
   if (texts[0] === 'timeout') {
@@ -104,7 +107,7 @@ function programOf(words: readonly Word[]): string | undefined {
   return /^(?:.*\/|['"]?)([a-z][\w.+-]{0,63})['"]?$/i.exec(texts[0] ?? '')?.[1]
 }
 
-/** Takes the reports out of stderr. One that is not whole yet stays. */
+/** Removes the failure reports from stderr, and returns the last one. An incomplete report is left in place. */
 export function takeFailures(stderr: Buffer, token: string): { readonly rest: Buffer; readonly last?: FailedProgram } {
   // Each script has a token of its own, and compiling an expression for it is slow.
   if (!stderr.includes(`${token} failed `)) return { rest: stderr }

@@ -1,12 +1,12 @@
-// The protocol between us and a script on a node.
-// Marks with a random token separate its output from whatever the login prints.
+// The protocol between dcosctl and a script on a node. Marks with a random token separate the script's output from
+// whatever the login prints.
 import { quote } from './quote.ts'
 
 /**
- * Runs on the node before the script, and shows nothing of it in `ps`. It prints the ready marks,
- * skips input up to our header (such as a password that sudo did not need), reads the script by
- * length and runs it in a subshell, so that the exit mark follows its `exit`.
- * No single quotes and no `!`: the login shell, maybe csh or fish, reads it first.
+ * Runs on the node before the script, and keeps the script out of `ps`. It prints the ready marks, skips input up to
+ * our header (such as a password that sudo did not need), reads the script by length and runs it in a subshell, so that
+ * the exit mark follows its `exit`. It must contain no single quotes and no `!`, because the login shell, maybe csh or
+ * fish, reads it first.
  */
 const boot = [
   'printf "\\n%s ready\\n" "$1"',
@@ -22,7 +22,10 @@ export type Sudo = 'none' | 'without-password' | 'with-password'
 
 const sudoPrompt = 'dcosctl-password:'
 
-/** Its complaint about a wrong password can be configured (badpass_message, insults); our prompt can't. */
+/**
+ * Detects a wrong password by counting our prompts, because sudo's own error text is configurable (badpass_message,
+ * insults).
+ */
 export const sudoAsksAgain = (stderr: string): boolean => stderr.split(sudoPrompt).length > 2
 
 /** LC_ALL=C keeps sudo's errors in English, so that we can recognize them. */
@@ -38,31 +41,31 @@ export function commandLine(token: string, sudo: Sudo): string {
   }
 }
 
-/** Header and script, sent once the node is ready. The script's own stdin follows. */
+/** Builds the header and script that are sent once the node is ready. The script's own stdin follows them. */
 export function payload(token: string, script: string, args: readonly string[]): Buffer {
   const body = Buffer.from(`set -- ${args.map(quote).join(' ')}\n${script}\n`)
   return Buffer.concat([Buffer.from(`${token} ${body.length}\n`), body])
 }
 
-/** Extracts the script's output from what the channel carries. */
+/** Extracts the script's output from the bytes on the SSH channel. */
 export interface Unframer {
-  /** The script's own bytes in this chunk. */
+  /** Returns the bytes of this chunk that belong to the script's output. */
   take(chunk: Buffer): Buffer
-  /** When the channel ended: bytes that could have been the beginning of a mark. */
+  /** Returns the bytes held back as the possible start of a mark. Call this when the channel has ended. */
   rest(): Buffer
   /** Whether the start mark was seen. */
   readonly begun: boolean
-  /** Set after the exit mark. */
+  /** The script's exit code, once the exit mark has been seen. */
   readonly exit: number | undefined
 }
 
 const nothing = Buffer.alloc(0)
-/** "\n", the token, " exit ", three digits, "\n". */
+/** The length of the exit mark: a newline, the token, " exit ", three digits and a newline. */
 const exitMarkLength = (token: string): number => token.length + 11
 
 /**
- * Reads stdout (with `exitMark`) or stderr (start mark only), and drops what comes before the start
- * mark.
+ * Creates a parser for stdout (with `exitMark`) or stderr (start mark only). Everything before the start mark is
+ * dropped.
  */
 export function unframer(token: string, exitMark: boolean): Unframer {
   const ready = Buffer.from(`\n${token} ready\n`)
@@ -118,7 +121,7 @@ export function unframer(token: string, exitMark: boolean): Unframer {
   }
 }
 
-/** Where an incomplete mark could begin: the first newline near the end, else the end. */
+/** Returns the offset at which an incomplete mark could begin: the first newline near the end, or else the end. */
 function possibleMark(bytes: Buffer, markLength: number): number {
   const from = Math.max(0, bytes.length - markLength)
   const newline = bytes.indexOf(0x0a, from)

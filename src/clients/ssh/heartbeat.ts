@@ -1,9 +1,10 @@
-// Tells a silent SSH peer from a slow line. ssh2's own keepalive ignores data, so it cuts transfers that move.
+// Distinguishes a silent SSH peer from a slow connection. ssh2's own keepalive ignores incoming data, so it would cut
+// active transfers.
 import type { Duplex } from 'node:stream'
 import type { Client } from 'ssh2'
 
 export interface Keepalive {
-  /** Milliseconds for TCP, handshake and login together. */
+  /** The time limit for TCP connect, handshake and login together. */
   readonly connectTimeoutMs: number
   readonly keepaliveIntervalMs: number
   /** The connection drops after (this + 1) × keepaliveIntervalMs of silence. */
@@ -16,7 +17,9 @@ interface PingingClient extends Client {
   readonly _callbacks?: (() => void)[]
 }
 
-/** A round trip that takes this part of `keepaliveIntervalMs` shows that the line stalled, or is backed up. */
+/**
+ * A round trip longer than this fraction of `keepaliveIntervalMs` means that the connection is stalled or congested.
+ */
 const lagShare = 0.4
 
 /** Counts silence from the last byte received, as OpenSSH does (clientloop.c, schedule_server_alive_check). */
@@ -30,7 +33,7 @@ export class Heartbeat {
   #heardAt = performance.now()
   #laggedAt = Number.NEGATIVE_INFINITY
 
-  /** @param carrier of the jump host, if `socket` is a tunnel */
+  /** @param carrier the jump host's heartbeat, if `socket` is a tunnel */
   constructor(client: Client, socket: Duplex, keepalive: Keepalive, carrier: Heartbeat | undefined) {
     this.#client = client
     this.#keepalive = keepalive
@@ -78,25 +81,25 @@ export class Heartbeat {
     return promise
   }
 
-  /** @param time of `performance.now()` */
+  /** True if a round trip was slow since `time`, which is a value of `performance.now()`. */
   hasLaggedSince(time: number): boolean {
     return this.#laggedAt >= time
   }
 
   /**
-   * The tunnels of a jump host share one line, where a ping and its answer wait behind the data of other nodes. A round trip to
-   * the jump host lets them through first.
+   * All tunnels through a jump host share one connection, so a ping and its answer queue behind other nodes' data.
+   * Waiting for a round trip to the jump host lets them through first.
    */
   async #staysSilent(): Promise<boolean> {
     const heardAt = this.#heardAt
     const isSilent = () => this.#heardAt === heardAt && !this.#isStopped
     const answered = this.roundTrip()
     await this.#carrier?.roundTrip()
-    // One wait for each miss, so that a pause of this process counts only once.
+    // Wait once per allowed miss, so that a pause of this process counts as only one miss.
     for (let miss = 0; miss < this.#keepalive.keepaliveMisses && isSilent(); miss++)
       await Promise.race([answered, new Promise(done => setTimeout(done, this.#keepalive.keepaliveIntervalMs).unref())])
     if (isSilent()) await this.#carrier?.roundTrip()
-    // Timers run before the socket is read.
+    // Node runs timers before it reads sockets, so let pending data arrive first.
     await new Promise(done => setImmediate(done))
     return isSilent()
   }

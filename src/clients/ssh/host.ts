@@ -6,107 +6,104 @@ import type { FailedProgram } from './failed-program.ts'
 import type { ServiceData } from './other-user.ts'
 
 /**
- * `root` uses sudo unless the login user is root; `login` is the login user. Others, such as a
- * service's user, are reached through root, and `ps` shows what they run.
+ * The user who runs a script. `root` uses sudo unless the login user is root, and `login` is the login user. Other
+ * users, such as a service's, are reached through root, and their scripts are visible in `ps`.
  */
 export type RunAs = 'root' | 'login' | ServiceData | { readonly user: string }
 
-/** An exit other than 0 is not an error here: the caller knows what it means. */
+/** The result of a script. A non-zero exit code is not an error here: the caller decides what it means. */
 export interface ScriptResult {
-  /** As the shell reports it: 128 + n if signal n ended the script. */
+  /** The exit code as the shell reports it: 128 + n if signal n ended the script. */
   readonly exit: number
   readonly stdout: string
   readonly stderr: string
-  /** If the script failed: the last program that did, where that is known. */
+  /** The last program that failed, if the script failed and the program is known. */
   readonly failedProgram?: FailedProgram
 }
 
 export interface RunOptions {
-  /** For the debug log, such as `reading its version`. Never a secret. */
+  /** A description for the debug log, such as `reading its version`. It must not contain secrets. */
   readonly purpose: string
   readonly as: RunAs
   /** `$1`, `$2`, … of the script. They travel on stdin, so `ps` does not show them. */
   readonly args?: readonly string[]
-  /** Without it, the script's stdin is empty. */
+  /** The script's stdin. Empty by default. */
   readonly stdin?: Uint8Array
   /**
-   * Milliseconds, not counting a transfer that moves (`deadline.ts`). Then the call fails with `TimeLimitPassed`, but the
-   * script may still be running.
+   * The time limit, not counting time in which data is flowing (`deadline.ts`). When it expires, the call fails with
+   * `TimeLimitPassed`, but the script may still be running.
    */
   readonly timeoutMs: number
   readonly signal?: AbortSignal
-  /** Limit for stdout and for stderr, 4 MiB by default. Fails with `TooMuchOutput`. */
+  /** The size limit for stdout and for stderr, 4 MiB by default. Exceeding it throws `TooMuchOutput`. */
   readonly maxBytes?: number
 }
 
 export interface StreamOptions {
-  /** As in `RunOptions`. */
+  /** A description for the debug log; see `RunOptions`. */
   readonly purpose: string
   readonly as: RunAs
   readonly args?: readonly string[]
   readonly signal?: AbortSignal
-  /**
-   * Milliseconds without a byte while the reader wants more. Then the stream fails with
-   * `TimeLimitPassed`.
-   */
+  /** The stream fails with `TimeLimitPassed` if no byte arrives for this long while the reader wants more. */
   readonly idleTimeoutMs: number
 }
 
 export interface HttpRequest {
   readonly port: number
-  /** As in `connect`. */
+  /** Connects to the node's 127.0.0.1 instead of its address. */
   readonly loopback?: boolean
   readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
-  /** With the leading slash and the query. */
+  /** The request path, including the leading slash and the query. */
   readonly path: string
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string
-  /** Milliseconds to connect, and again for the answer, not counting a transfer that moves. */
+  /** The time limit for connecting, and again for the response, not counting time in which data is flowing. */
   readonly timeoutMs: number
-  /** Limit for the body, 32 MiB by default. */
+  /** The size limit for the response body, 32 MiB by default. */
   readonly maxBytes?: number
 }
 
 /**
- * Methods throw the errors of `src/clients/ssh/errors.ts`. After `SshConnectionLost`, get a new Host from
- * `Hosts.host()`.
+ * An SSH connection to one node. Methods throw the errors in `src/clients/ssh/errors.ts`. After `SshConnectionLost`,
+ * get a new Host from `Hosts.host()`.
  */
 export interface Host {
-  /** For example `m1`. */
+  /** The node's name, such as `m1`. */
   readonly name: string
-  /** Where Mesos and ZooKeeper listen: what `detect_ip` prints there. */
+  /** The address on which Mesos and ZooKeeper listen, as printed by the node's `detect_ip`. */
   readonly address: string
   /** Runs a POSIX sh script, without a pty. `ps` does not show script, arguments or stdin. */
   run(script: string, options: RunOptions): Promise<ScriptResult>
   /**
-   * The exact stdout of a script, without what a login prints (`.bashrc`, motd, sudo's lecture). It
-   * ends only after exit 0. Otherwise it is destroyed with an error (`ScriptFailed`,
-   * `SshConnectionLost`, …).
+   * Streams a script's exact stdout, without what the login prints (`.bashrc`, motd, sudo's lecture). The stream ends
+   * only after exit 0. Otherwise it is destroyed with an error (`ScriptFailed`, `SshConnectionLost`, …).
    */
   stream(script: string, options: StreamOptions): Promise<Readable>
   /**
-   * A TCP connection from the node to `address:port`. Throws `PortClosed`; `ForwardingRefused` if
-   * sshd forwards nothing and there is no bash. Talk over it within `blamingCarrier`.
+   * Opens a TCP connection from the node to `address:port`. Wrap its use in `blamingCarrier`.
+   * @throws PortClosed; ForwardingRefused if sshd does not forward and there is no bash
    */
   connect(
     port: number,
     options: {
       readonly timeoutMs: number
-      /** To 127.0.0.1 of the node instead. */
+      /** Connects to the node's 127.0.0.1 instead of its address. */
       readonly loopback?: boolean
     },
   ): Promise<Duplex>
-  /** Through `connect`. Never follows a redirect. */
+  /** Sends an HTTP request through `connect`. Never follows redirects. */
   http(request: HttpRequest): Promise<ServiceAnswer>
-  /** Replaces the file atomically. `mode` as in 0o600. */
+  /** Writes a file atomically. `mode` holds its permission bits, such as 0o600. */
   put(path: string, bytes: Uint8Array, options: { readonly as: RunAs; readonly mode: number }): Promise<void>
 }
 
-/** Callers share one connection per node. After a drop, the next call connects again. */
+/** A pool with one shared connection per node. After a connection drops, the next call reconnects. */
 export interface Hosts {
   /**
-   * Throws what connecting or `afterLogin` threw. The next call tries again.
-   * @param rootScripts how many the caller will run next. If this call logs in, their shells start during `afterLogin`
+   * Returns the connected node. Errors from connecting or from `afterLogin` are thrown, and the next call tries again.
+   * @param rootScripts the number of root scripts that the caller will run next; if this call logs in, their shells
+   * start during `afterLogin`
    */
   host(name: string, rootScripts?: number): Promise<Host>
   close(): Promise<void>

@@ -17,9 +17,9 @@ export interface HostsOptions {
   readonly nodes: readonly NodeToReach[]
   readonly ssh: SshSettings
   readonly pulse: Keepalive
-  /** Milliseconds without an open channel until a connection is closed, a minute by default. */
+  /** A connection with no open channel is closed after this time, a minute by default. */
   readonly closeIdleAfterMs?: number
-  /** For sudo. Read after `afterLogin`, so that no wrong machine gets it. */
+  /** Returns the sudo password. It is read only after `afterLogin`, so that it is never sent to the wrong machine. */
   readonly sudoPassword?: () => Promise<Secret>
   /**
    * Runs before the host is used, without the sudo password. If it throws, the connection is
@@ -28,10 +28,10 @@ export interface HostsOptions {
   readonly afterLogin: (host: Host) => Promise<void>
 }
 
-/** Notices a frozen host after 15 s: three times this interval. */
+/** The default keepalive detects a frozen host after 15 s, which is three intervals. */
 export const defaultKeepalive: Keepalive = { connectTimeoutMs: 20_000, keepaliveIntervalMs: 5_000, keepaliveMisses: 2 }
 
-/** Connects to a node when it is first used. */
+/** Creates a pool that connects to each node on first use. */
 export function openHosts(options: HostsOptions): Hosts {
   return new SharedHosts(options)
 }
@@ -87,7 +87,7 @@ class SharedHosts implements Hosts {
     return { line, host: new ConnectedHost(node.name, node.address, line, relays, password) }
   }
 
-  /** A connection to the node that is meant, and the password for sudo there. */
+  /** Logs in, checks that this is the right node, and returns the connection and the sudo password. */
   async #login(node: NodeToReach, rootScripts = 0) {
     const way = await routeTo(node, this.#options.ssh, this.#files)
     const line = await this.#dialAlong(way)
@@ -128,7 +128,7 @@ class SharedHosts implements Hosts {
     )
   }
 
-  /** A jump host is not idle while it carries a connection to a node. */
+  /** Tracks the connection and closes it when idle. A jump host is not idle while it carries a connection to a node. */
   #watched(line: SshConnection): SshConnection {
     this.#up.add(line)
     if (this.#closed) {
@@ -146,7 +146,10 @@ class SharedHosts implements Hosts {
     return line
   }
 
-  /** Returns what is there or being made, unless its connection dropped. Of failures, only a refused login is kept. */
+  /**
+   * Returns the cached or pending value, or makes a new one if its connection has dropped. The only failure that is
+   * cached is a refused login.
+   */
   async #shared<T>(
     kept: Map<string, Promise<T>>,
     key: string,

@@ -17,8 +17,8 @@ interface Where {
 }
 
 /**
- * Closes the connection afterwards. @throws TimeLimitPassed, Unreachable, SshConnectionLost,
- * StrangeAnswer, TooMuchOutput
+ * Sends one request, and then closes the connection.
+ * @throws TimeLimitPassed, Unreachable, SshConnectionLost, StrangeAnswer, TooMuchOutput
  */
 export function exchange(
   where: Where,
@@ -32,7 +32,7 @@ export function exchange(
   const late = () =>
     new TimeLimitPassed(where.node, { what: `${what} was not answered within ${asked.timeoutMs / 1000} s` })
   const deadline = startDeadline(line, asked.timeoutMs, trouble => reject(trouble ?? late()))
-  // An answer without a length would seem to end here.
+  // Fail if SSH drops. Otherwise a response without a length would look complete.
   const forget = line.onDrop(reject)
   const broken = (error: Error) => {
     // Node's HTTP parser uses codes that begin with HPE_; in all other cases the service went away.
@@ -91,7 +91,7 @@ function tooMuch(node: string, what: string, maxBytes: number): TooMuchOutput {
   return new TooMuchOutput(node, { what: `${what} answered with more than ${maxBytes} bytes` })
 }
 
-/** Without the query, which may contain credentials. */
+/** Describes the request for messages. The query is left out, because it may contain credentials. */
 function describe({ node }: Where, { method, port, path }: HttpRequest): string {
   return `${method ?? 'GET'} ${path.replace(/\?.*/, '')} on port ${port} of ${node}`
 }

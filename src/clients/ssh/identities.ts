@@ -11,11 +11,11 @@ export interface Identity {
   /** Why the key can't be used. */
   readonly unusable?: string
   readonly isEncrypted?: true
-  /** SSH wire format in base64; also known for encrypted keys with a .pub file. */
+  /** The public key in SSH wire format, base64. Also known for an encrypted key that has a .pub file. */
   readonly publicKey?: string
 }
 
-/** The same as ssh. */
+/** The key files that ssh also tries by default. */
 export const defaultIdentityFiles: readonly string[] = ['~/.ssh/id_ed25519', '~/.ssh/id_ecdsa', '~/.ssh/id_rsa']
 
 export function expandTilde(path: string): string {

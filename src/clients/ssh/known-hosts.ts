@@ -8,7 +8,7 @@ export interface KnownKey {
   /** Patterns separated by commas, or one hashed name. */
   readonly hosts: string
   readonly type: string
-  /** In SSH wire format, base64. */
+  /** The public key in SSH wire format, base64. */
   readonly key: string
   /** `file:line`, for messages. */
   readonly where: string
@@ -42,7 +42,7 @@ export function keysFor(known: readonly KnownKey[], host: string, port: number):
   return known.filter(({ hosts }) => (hosts.startsWith('|') ? hashedMatch(hosts, name) : patternsMatch(hosts, name)))
 }
 
-/** `shown` is in wire format. */
+/** Compares the key that a host presented (`shown`, in wire format) with its known_hosts entries. */
 export function verifyKey(about: readonly KnownKey[], shown: Buffer): KeyVerdict {
   const key = shown.toString('base64')
   const revoked = about.find(line => line.marker === 'revoked' && line.key === key)
@@ -52,19 +52,25 @@ export function verifyKey(about: readonly KnownKey[], shown: Buffer): KeyVerdict
   return plain.length ? { is: 'changed', expected: plain } : { is: 'unknown' }
 }
 
-/** Port 22 is left out. Hashed lines contain the hash of this name. */
+/**
+ * Returns the host's name as known_hosts writes it, without the port if that is 22. Hashed lines contain the hash of
+ * this name.
+ */
 export function knownHostsName(host: string, port: number): string {
   return port === 22 ? host.toLowerCase() : `[${host.toLowerCase()}]:${port}`
 }
 
-/** @throws Error for a name that would be a pattern: its key would count for other hosts, too */
+/**
+ * Formats a known_hosts entry.
+ * @throws Error if the name is a pattern, because the key would then match other hosts too
+ */
 export function knownHostsLine(host: string, port: number, key: Buffer): string {
   if (!/^[\w.:-]+$/.test(host)) throw new Failed(`${JSON.stringify(host)} is not the name of a host`)
   const base64 = key.toString('base64')
   return `${knownHostsName(host, port)} ${keyType(base64)} ${base64}\n`
 }
 
-/** The type in the key itself (RFC 4253, 6.6); empty if it is not a key. */
+/** Returns the type stored in the key itself (RFC 4253, 6.6), or '' if it is not a key. */
 export function keyType(base64: string): string {
   const bytes = Buffer.from(base64, 'base64')
   if (bytes.length < 4) return ''
@@ -72,7 +78,7 @@ export function keyType(base64: string): string {
   return length <= bytes.length - 4 ? bytes.toString('latin1', 4, 4 + length) : ''
 }
 
-/** ` 1 salt hmac`: HMAC-SHA1 of the name with the salt as key. */
+/** Matches a hashed name, `|1|salt|hmac`: the HMAC-SHA1 of the name with the salt as key. */
 function hashedMatch(hosts: string, name: string): boolean {
   const [, magic, salt, hash] = hosts.split('|')
   if (magic !== '1' || !salt || !hash) return false

@@ -25,22 +25,22 @@ import {
 } from './step-scripts.ts'
 import { type RunningStep, readRunningStep, readStepAnswer, type StepAnswer, type StepState } from './step-state.ts'
 
-/** A start may wait 20 s for another one. */
+/** The limit must allow for a start that waits 20 s for another one. */
 const requestTimeoutMs = 60_000
 
-/** How long the node waits for news before it answers, in fifths of a second. */
+/** How many times the node polls for new output, every 0.2 s, before it answers. */
 const maxPolls = 50
 
 /** Lines of output kept for the result. */
 const tailLines = 20
 
-/** Characters. A longer line is said in parts, so that one without an end is never held whole. */
+/** A longer line is emitted in parts, so that a line without an end is never buffered whole. */
 const longestLine = 4096
 
 export interface StepOrder extends StepName {
   /** POSIX sh, run by root with HOME and PATH set and an empty stdin. */
   readonly script: string
-  /** The fencing token of the lock, which grows with every owner. */
+  /** The lock's fencing token, which increases with every new owner. */
   readonly token: number
 }
 
@@ -50,21 +50,21 @@ export interface FollowStepOptions {
   /** Called with the reason each time the node can't be reached. */
   unreachable?(why: string): void
   /**
-   * Called each time the node has nothing new. What it throws ends the following.
-   * @param totalSeconds since the last output
-   * @param followedSeconds how much of that this call has waited
+   * Called each time the node has no new output. If it throws, `followStep` ends with that error.
+   * @param totalSeconds the time since the last output
+   * @param followedSeconds the part of that time that this call has waited
    */
   silent?(totalSeconds: number, followedSeconds: number): void
   readonly signal?: AbortSignal
-  /** Milliseconds without contact until it gives up. A step that reboots needs minutes. */
+  /** How long to keep trying without contact to the node. A step that reboots needs minutes. */
   readonly giveUpAfterMs: number
-  /** Milliseconds until the first retry, 1000 by default. Doubles up to 16 times. */
+  /** The delay before the first retry, 1000 by default. It doubles up to 16 times this value. */
   readonly retryDelayMs?: number
 }
 
 export type EndedStep = Exclude<StepState, { state: 'running' }> & { readonly tail: readonly string[] }
 
-/** Changes nothing. */
+/** Returns the state of a step on the node. Changes nothing. */
 export async function lookAtStep(host: Host, name: StepName): Promise<StepState> {
   const { folder, unit } = stepPaths(name)
   return (await ask(host, stepStateScript, [folder, unit], 'looking at a step')).step
@@ -82,7 +82,7 @@ export async function lookAtStepAndOthers(
 }
 
 /**
- * Tries everything that starting and following a step needs and that changes nothing.
+ * Checks, without changing anything, that steps can be started and followed on the node.
  * @throws ScriptFailed or StrangeAnswer, saying what would fail
  */
 export async function probeSteps(host: Host, place: Pick<StepName, 'base'> = {}): Promise<void> {
@@ -100,19 +100,19 @@ export async function removeStep(host: Host, name: StepName): Promise<void> {
   })
 }
 
-/** Finds another step that the node runs, of any run. Changes nothing. */
+/** Finds a step other than this one that is running on the node, from any run. Changes nothing. */
 async function otherRunningStep(host: Host, name: StepName): Promise<RunningStep | undefined> {
   const { base, unit } = stepPaths(name)
   return await answered(host, otherRunningStepScript, [base, unit], 'asking for a step at work', readRunningStep)
 }
 
-/** Finds the step that the node runs, of any run. Changes nothing. */
+/** Finds the step that is running on the node, from any run. Changes nothing. */
 export const findRunningStep = (host: Host): Promise<RunningStep | undefined> =>
   answered(host, otherRunningStepScript, [nodeBase, ''], 'asking for a step at work', readRunningStep)
 
 /**
  * Starts a step, or finds it if it was already started.
- * @throws Fenced if a driver with a higher token was here
+ * @throws Fenced if a process with a higher fencing token has used this node
  * @throws StepBusy if another step is running there; nothing was started
  */
 export async function startStep(

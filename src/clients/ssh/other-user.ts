@@ -2,17 +2,23 @@
 // It keeps root out of folders that others can write to: a link there could lead root anywhere.
 import { quote } from './quote.ts'
 
-/** The service's unit and data folder. If root runs it, nobody else may be able to write there. */
+/**
+ * A service's systemd unit and data folder. If root runs the service, no other user may have write access to the
+ * folder.
+ */
 export interface ServiceData {
   readonly unit: string
   readonly root: string
-  /** Who runs it, if the unit does not say. */
+  /** The user who runs the service, if the unit does not say. */
   readonly owner?: string
   /** A second data folder. */
   readonly logRoot?: string
 }
 
-/** POSIX sh with findutils and coreutils of EL7. */
+/**
+ * Shell functions that keep root out of folders that others can write to. They need POSIX sh with EL7's findutils and
+ * coreutils.
+ */
 export const rootFolderFunctions = `
 refuse() { echo "$*" >&2; exit 8; }
 me=$(id -u)
@@ -45,9 +51,9 @@ rootsFolder() {
 `
 
 /**
- * `asOwner UNIT ROOT [OWNER [LOGROOT [or-writer]]]`, `asUser NAME` and `asWriter FOLDER` set `$as`, the words before a command
- * that run it as that user. They use chroot(1) because it is in every coreutils, and needs no login
- * shell, PAM or sudo.
+ * `asOwner UNIT ROOT [OWNER [LOGROOT [or-writer]]]`, `asUser NAME` and `asWriter FOLDER` set `$as`, a command prefix
+ * that runs the command as that user. They use chroot(1) because it is in every coreutils, and needs no login shell,
+ * PAM or sudo.
  */
 export const switchUserFunctions = `${rootFolderFunctions}
 asUser() {
@@ -78,7 +84,10 @@ PATH=$PATH:/usr/sbin:/sbin
 cd /
 `
 
-/** Root starts the script, which then runs as that user. For a named owner root among folders of others, as one of them. */
+/**
+ * Wraps a script so that root starts it and it runs as the given user. If the named owner is root but others can write
+ * to the folders, it runs as one of those users.
+ */
 export function scriptAsUser(other: ServiceData | { readonly user: string }, script: string): string {
   const become =
     'user' in other

@@ -2,7 +2,10 @@
 import { ScriptFailed } from './errors.ts'
 import type { Host, RunOptions } from './host.ts'
 
-/** Its stdout. `doing`: begins the message if it fails. @throws ScriptFailed, and as `Host.run` */
+/**
+ * Runs a script and returns its stdout. `doing` begins the error message if it fails.
+ * @throws ScriptFailed, and the errors of `Host.run`
+ */
 export async function outputOf(
   host: Pick<Host, 'name' | 'run'>,
   doing: string,

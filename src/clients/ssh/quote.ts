@@ -9,5 +9,5 @@ export function quote(value: string): string {
   return `'${value.replaceAll("'", `'\\''`)}'`
 }
 
-/** For commands that people read and type. */
+/** Quotes a word only if the shell needs it, for commands that people read and type. */
 export const quoteIfNeeded = (word: string): string => (/^[\w@+=:,./-]+$/.test(word) ? word : quote(word))

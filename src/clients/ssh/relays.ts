@@ -1,4 +1,4 @@
-// TCP connections of a node whose sshd forwards none: bash makes them there, and their bytes go through a session.
+// Relays TCP connections through bash in an SSH session, for nodes whose sshd does not forward.
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import type { ClientChannel } from 'ssh2'
@@ -9,8 +9,9 @@ import { unframer } from './framing.ts'
 import { quote } from './quote.ts'
 
 /**
- * `$1` token, `$2` address, `$3` port. When either side ends, or the SSH connection does, `kill 0` ends all of it: sshd gives
- * each command a process group of its own. No single quotes and no `!`: the login shell reads it first.
+ * Connects to address `$2`, port `$3`; `$1` is the token. When either side or the SSH connection closes, `kill 0` ends
+ * all its processes, since sshd gives each command its own process group. It must contain no single quotes and no `!`,
+ * because the login shell reads it first.
  */
 const relayScript = [
   'exec 3<>/dev/tcp/$2/$3 || exit',
@@ -19,7 +20,7 @@ const relayScript = [
   'kill 0',
 ].join('; ')
 
-/** On SSH connections of their own: with `MaxSessions 1`, a long one would keep every script waiting. */
+/** Relays use their own SSH connections: with `MaxSessions 1`, a long-lived relay would block every script. */
 export class Relays {
   readonly #dial: () => Promise<SshConnection>
   #lines: readonly SshConnection[] = []
@@ -29,7 +30,7 @@ export class Relays {
     this.#dial = dial
   }
 
-  /** @throws PortClosed, ForwardingRefused, Unreachable, and what dialling throws */
+  /** @throws PortClosed, ForwardingRefused, Unreachable, and any error from opening the SSH connection */
   async connect(node: string, address: string, port: number, { timeoutMs }: Limits): Promise<Duplex> {
     const began = performance.now()
     const left = () => ({ timeoutMs: Math.max(1, timeoutMs - (performance.now() - began)) })
@@ -39,7 +40,7 @@ export class Relays {
       throw timeoutAsUnreachable(error)
     })
     const ready = opened(channel, token, said => refusal(node, address, port, said))
-    ready.catch(() => {}) // `wait` does not start on a connection that is lost already.
+    ready.catch(() => {}) // Avoids an unhandled rejection: `wait` never awaits this promise if the connection is already lost.
     try {
       const what = `connecting to ${address}:${port}`
       return carriedBy(line, await line.wait<Duplex>(what, left(), (resolve, reject) => ready.then(resolve, reject)))
@@ -50,7 +51,7 @@ export class Relays {
     }
   }
 
-  /** One after the other, so that callers who come at once share what is dialled. */
+  /** Runs work one call at a time, so that concurrent callers share a new SSH connection. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work)
     this.#last = result.catch(() => {})
@@ -74,7 +75,7 @@ function held(line: SshConnection, { channel, release }: Awaited<ReturnType<SshC
   return { line, channel }
 }
 
-/** The channel, once the node is connected. What the login prints before that is dropped. */
+/** Resolves with the channel once the relay has connected. Anything that the login prints before that is dropped. */
 function opened(channel: ClientChannel, token: string, refused: (said: string) => Error): Promise<Duplex> {
   const { promise, resolve, reject } = Promise.withResolvers<Duplex>()
   const out = unframer(token, false)

@@ -6,7 +6,11 @@ import type { KeyToTrust } from './errors.ts'
 import { expandTilde } from './identities.ts'
 import { keysFor, knownHostsLine, knownHostsName, parseKnownHosts } from './known-hosts.ts'
 
-/** The old keys go first: cut short, the host is unknown. Other hosts on their lines keep them. @throws Failed */
+/**
+ * Removes the old keys first, so that an interruption leaves the host unknown. Other hosts on the same lines keep their
+ * keys.
+ * @throws Failed
+ */
 export async function replaceHostKey({ host, port, key, file, oldIn }: KeyToTrust): Promise<void> {
   const [name, fresh] = [knownHostsName(host, port), knownHostsLine(host, port, key)]
   const without = (line: string, path: string): readonly string[] => {
@@ -15,7 +19,7 @@ export async function replaceHostKey({ host, port, key, file, oldIn }: KeyToTrus
     const names = old.hosts.split(',')
     const others = names.filter(each => each.toLowerCase() !== name && !each.startsWith('|'))
     if (others.length === 0) return []
-    // A pattern stays for the other hosts.
+    // A wildcard pattern must stay for other hosts, so exclude this host with `!`.
     const rest = others.some(each => /[*?]/.test(each)) ? [...others, `!${name}`] : others
     return [line.replace(old.hosts, () => rest.join(','))]
   }

@@ -8,8 +8,8 @@ import { type StepName, stepPaths } from './step-name.ts'
 const requestTimeoutMs = 60_000
 
 /**
- * $1 folder, $2 unit, $3 seconds, $4 bytes, $5 base; the script on stdin. Arming again restarts the
- * time. The command has no `%`: systemd 219 would take it for a specifier.
+ * Arms the timer, or restarts it if it is armed. $1: folder, $2: unit, $3: seconds, $4: bytes, $5: base; the script
+ * comes on stdin. The command must have no `%`, which systemd 219 would take for a specifier.
  */
 const armScript = `
 set -eu
@@ -36,7 +36,7 @@ arm() { systemd-run "$@" --on-active="$seconds" --unit="$unit" /bin/sh -c "$fire
 arm --timer-property=AccuracySec=1s || arm
 [ "$(systemctl show -p ActiveState "$unit.timer")" = ActiveState=active ]`
 
-/** $1 folder, $2 unit. Stops the timer first, then looks whether it fired. */
+/** Stops the timer first, and then checks whether it fired. $1: folder, $2: unit. */
 const disarmScript = `
 set -eu
 folder=$1 unit=$2
@@ -65,7 +65,9 @@ export async function armRestartTimer(
   await outputOf(host, doing, armScript, { as: 'root', args, stdin: script, timeoutMs: requestTimeoutMs })
 }
 
-/** `fired`: it ran before. `absent`: there was none, for example after a reboot. */
+/**
+ * Cancels the timer. Returns `fired` if it had already run, and `absent` if there was none, for example after a reboot.
+ */
 export async function disarmRestartTimer(host: Host, name: StepName): Promise<'disarmed' | 'fired' | 'absent'> {
   const { folder, unit } = timerPlaces(name)
   const doing = `cancelling the restart timer of ${name.part}`

@@ -15,18 +15,18 @@ export interface NodeToReach {
   readonly host: string
   readonly port?: number | undefined
   readonly user?: string | undefined
-  /** What detect_ip prints on it. */
+  /** The address that detect_ip prints on the node. */
   readonly address: string
-  /** In ssh's notation: nearest first, separated by commas. `none` overrides ~/.ssh/config. */
+  /** The jump hosts in ssh's notation: nearest first, separated by commas. `none` overrides ~/.ssh/config. */
   readonly jump?: string | undefined
 }
 
 export interface SshSettings {
   readonly user?: string | undefined
   readonly identities: readonly string[]
-  /** In addition to those of ~/.ssh/config and the usual ones. `init` adds keys to the first. */
+  /** known_hosts files to use besides the default ones and those in ~/.ssh/config. `init` adds keys to the first. */
   readonly knownHosts: readonly string[]
-  /** For nodes without one of their own. */
+  /** The jump hosts for nodes that don't name their own. */
   readonly jump?: string | undefined
   /** Path of an ssh_config file, which need not exist. */
   readonly config: string
@@ -79,7 +79,7 @@ async function target(
   const { host, port, user } = login
   const expand = (path: string) => expandTokens(path, login)
   const configured = [...new Set([...ssh.identities, ...settings.identityFiles.map(expand)])]
-  // As with `ssh -i KEY -J HOST`, the key of the nodes does not replace the usual ones for a jump host.
+  // As with `ssh -i KEY -J HOST`, the nodes' key does not replace the default keys for a jump host.
   const usual = (own.isJump ? settings.identityFiles : configured).length === 0 ? defaultIdentityFiles : []
   const exists = (identity: Identity) => !identity.unusable?.includes('ENOENT') || identity.publicKey !== undefined
   // Host keys are always checked, so they need a place even with `UserKnownHostsFile /dev/null`.
@@ -109,14 +109,14 @@ const loginOf = (alias: string, settings: HostSettings, own: Pick<NodeToReach, '
   user: own.user ?? settings.user ?? userInfo().username,
 })
 
-/** ssh_config(5), IdentityAgent. */
+/** Resolves the value of IdentityAgent (ssh_config(5)) to a socket path. */
 function agentOf(setting: string, usual: string | undefined): string | undefined {
   if (setting === 'none') return undefined
   if (/^\$?SSH_AUTH_SOCK$/.test(setting)) return usual
   return setting.startsWith('$') ? process.env[setting.slice(1)] : expandTilde(setting)
 }
 
-/** What ~/.ssh/config says about a host. @throws NotSupported */
+/** Returns the settings that ~/.ssh/config has for a host. @throws NotSupported */
 export async function configuredFor(host: string, ssh: SshSettings): Promise<HostSettings> {
   const files = sshFiles()
   try {

@@ -13,9 +13,9 @@ import { sendInput } from './send-input.ts'
 import { takeSession } from './spare-sessions.ts'
 import { sudoRefusal } from './sudo.ts'
 
-/** The last bytes of stderr that are kept for errors. */
+/** Only this many bytes from the end of stderr are kept for error messages. */
 const stderrKept = 65_536
-/** After the exit, a child left behind may keep the channel open; it is closed then. */
+/** A leftover child process may keep the channel open after the script exits, so we close it after this delay. */
 const closeDelayMs = 500
 
 export interface ScriptRequest {
@@ -27,7 +27,7 @@ export interface ScriptRequest {
   readonly sudoPassword: Secret | undefined
   /** Whether an exit other than 0 destroys stdout with ScriptFailed. */
   readonly strict: boolean
-  /** Milliseconds without a byte while the reader wants more. */
+  /** The longest wait for the next byte while the reader wants more. */
   readonly idleTimeoutMs: number | undefined
 }
 
@@ -36,13 +36,13 @@ export interface RunningScript {
   /** Rejects with the reason why the script's output ended early. */
   readonly ended: Promise<Omit<ScriptResult, 'stdout'>>
   cut(error: NodeError): void
-  /** Tells how many more bytes of stdin have arrived. */
+  /** Registers a listener that is called with the number of further stdin bytes that have arrived. */
   onSent(listener: (bytes: number) => void): void
 }
 
 /**
- * Resolves once the script can start, after sudo. @throws SudoRefused, StrangeAnswer, and all of
- * `SshConnection.wait`
+ * Starts a script, and resolves once sudo has succeeded and the script can run.
+ * @throws SudoRefused, StrangeAnswer, and the errors of `SshConnection.wait`
  */
 export async function runOver(line: SshConnection, talk: ScriptRequest, limits: Limits): Promise<RunningScript> {
   const sudo: Sudo =
@@ -58,8 +58,8 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
   let sent = (_bytes: number): void => {}
   const ready = Promise.withResolvers<void>()
   const ended = Promise.withResolvers<Omit<ScriptResult, 'stdout'>>()
-  ready.promise.catch(() => {}) // awaited below; a failure after the deadline was reported already
-  ended.promise.catch(() => {}) // stdout reports it too; callers may read only that
+  ready.promise.catch(() => {}) // Awaited below. A failure after the deadline has already been reported.
+  ended.promise.catch(() => {}) // stdout reports the same error, and callers may read only that.
 
   const stdout = new Readable({
     read() {
@@ -72,7 +72,7 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
     },
   })
 
-  stdout.on('error', () => {}) // later readers still get the error
+  stdout.on('error', () => {}) // Later readers still get the error.
 
   const watchIdle = () => {
     if (talk.idleTimeoutMs === undefined || over) return
@@ -131,7 +131,7 @@ export async function runOver(line: SshConnection, talk: ScriptRequest, limits: 
     const { rest, last } = takeFailures(Buffer.concat([stderr, err.take(chunk)]), token)
     stderr = rest.subarray(-stderrKept)
     lastFailed = last ?? lastFailed
-    // otherwise sudo would wait for another password
+    // Close stdin, or sudo would wait for another password.
     if (!err.begun && sudoAsksAgain(noise.toString())) channel.end()
   })
   let signalled: string | undefined

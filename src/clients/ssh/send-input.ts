@@ -1,16 +1,17 @@
-// Sends a script's stdin no faster than the line takes it, so that locks and checks don't wait behind megabytes.
+// Sends a script's stdin no faster than the connection carries it, so that locks and checks don't queue behind
+// megabytes.
 import type { Writable } from 'node:stream'
 import type { SshConnection } from './connection.ts'
 import { progressBytes } from './deadline.ts'
 
-/** A slice grows and shrinks until it takes about this long. */
+/** The slice size is adjusted until sending one slice takes about this long. */
 const sliceMs = 1000
 const firstSliceBytes = 128 * 1024
 const maxSliceBytes = 4 * 1024 * 1024
 
 const sliceBytesOf = new WeakMap<SshConnection, number>()
 
-/** Ends the channel's input afterwards. Never settles if the channel closes first. */
+/** Sends the input and then closes the channel's stdin. Never settles if the channel closes first. */
 export async function sendInput(
   line: SshConnection,
   channel: Writable,

@@ -4,7 +4,7 @@ export interface Word {
   readonly text: string
   readonly start: number
   readonly end: number
-  /** The command substitutions in it. */
+  /** The command substitutions inside the word. */
   readonly inner: readonly ShellBlock[]
 }
 
@@ -25,10 +25,10 @@ export type Command =
     }
 
 interface Pipeline {
-  /** The operator before it. */
+  /** The operator that precedes the pipeline. */
   readonly after: '&&' | '||' | undefined
   readonly isNegated: boolean
-  /** The command that decides its exit. */
+  /** The last command, which determines the pipeline's exit code. */
   readonly last: Command
   readonly start: number
 }
@@ -49,7 +49,9 @@ export interface ShellScript {
 
 class UnknownSyntaxError extends Error {}
 
-/** Undefined for what it does not know: here-documents, backticks, and all that is not POSIX. */
+/**
+ * Parses a script. Returns undefined for unsupported syntax: here-documents, backticks, and anything that is not POSIX.
+ */
 export function parseShell(text: string): ShellScript | undefined {
   try {
     return new Parser(text).script()
@@ -147,7 +149,7 @@ class Parser {
       }
       this.#expect(/esac/y)
     } else {
-      // The head of `for` reads like a command.
+      // The head of a `for` loop can be parsed like a command.
       until(/do/y, opened === 'for' ? [] : conditions)
       until(/done/y, bodies)
     }
@@ -171,7 +173,7 @@ class Parser {
     return { kind: 'simple', start, end, assignments, words, hasSubstitution }
   }
 
-  /** Returns its target. */
+  /** Parses a redirection, if there is one, and returns its target. */
   #redirection(): Word | undefined {
     return this.#token(/\d?(?:>[>&|]?|<[&>]?)/y) === undefined ? undefined : this.#word()
   }
@@ -199,7 +201,7 @@ class Parser {
       inner.push(this.#block())
       this.#expect(/\)/y)
     } else if (this.#take(/\$\{/y)) {
-      // Shells differ on single quotes in here, unless nothing special is between them.
+      // Shells disagree on single quotes inside `${…}`, so accept them only around plain text.
       while (this.#take(/[^}'"\\$`]+|'[^'}"\\$`]*'/y) ?? this.#quotedOrExpanded(inner));
       this.#expect(/\}/y)
     } else return this.#take(/\\.|\$\$?/sy) !== undefined

@@ -11,10 +11,10 @@ const openTimeoutMs = 5000
 
 const newToken = (): string => randomBytes(16).toString('hex')
 
-/** Only where sudo needs no password. */
+/** Spare sessions work only if sudo needs no password. */
 const sudoOfSpares = ({ user }: SshConnection): Sudo => (user === 'root' ? 'none' : 'without-password')
 
-/** For scripts as root. Opens fewer if sshd has no room. */
+/** Opens sessions in advance for scripts that will run as root. Opens fewer if sshd allows no more. */
 export function openSpareSessions(connection: SshConnection, count: number): void {
   const waiting = spares.get(connection) ?? new Set()
   spares.set(connection, waiting)
@@ -28,11 +28,14 @@ export function openSpareSessions(connection: SshConnection, count: number): voi
     waiting.add(session)
     session.channel.on('error', drop).on('exit', drop).on('close', drop)
   }
-  // The script that would have used it reports what is wrong.
+  // Ignore errors: the script that would have used the session reports the problem.
   for (let left = count; left > 0; left--) open(newToken()).catch(() => {})
 }
 
-/** A spare one if one fits. @throws as `SshConnection.exec` */
+/**
+ * Returns a spare session with the right sudo mode, or else opens a new one.
+ * @throws the errors of `SshConnection.exec`
+ */
 export async function takeSession(connection: SshConnection, sudo: Sudo, limits: Limits): Promise<Session> {
   const waiting = sudo === sudoOfSpares(connection) ? spares.get(connection) : undefined
   const [spare] = waiting ?? []

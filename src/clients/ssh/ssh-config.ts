@@ -10,13 +10,13 @@ export interface HostSettings {
   readonly identityFiles: readonly string[]
   readonly identitiesOnly: boolean
   readonly identityAgent?: string
-  /** Nearest first; undefined if not configured, empty for `none`. */
+  /** The jump hosts, nearest first. Undefined if not configured, and empty for `none`. */
   readonly proxyJump?: readonly string[]
   readonly userKnownHostsFiles?: readonly string[]
 }
 
 export interface ConfigFiles {
-  /** The files of an Include. */
+  /** Returns the files that match an Include pattern. */
   include(pattern: string): readonly { readonly path: string; readonly text: string }[]
 }
 
@@ -31,7 +31,10 @@ const refused: Readonly<Record<string, string>> = {
 
 const followed = /^(hostname|user|port|identityfile|identitiesonly|identityagent|proxyjump|userknownhostsfile)$/
 
-/** Whether a block is about a host. We run no `Match exec`: that matters only if the block sets something that we need. */
+/**
+ * Whether a block applies to a host. We never run `Match exec`, which matters only if the block sets something that we
+ * need.
+ */
 type Applies = boolean | { readonly dependsOn: string }
 
 /** The same limit as in ssh (readconf.c, READCONF_MAX_DEPTH). */
@@ -47,7 +50,7 @@ export class RefusedDirective extends Failed {
 }
 
 /**
- * The first value found counts, as in ssh_config(5).
+ * Returns the settings for a host. The first value found wins, as in ssh_config(5).
  * @throws RefusedDirective if ProxyCommand, Match exec, certificates or the like apply to this host
  */
 export function settingsFor(text: string, host: string, user: string, files: ConfigFiles): HostSettings {
@@ -116,7 +119,7 @@ export function settingsFor(text: string, host: string, user: string, files: Con
   }
 }
 
-/** `user@host:port`, `host`, `[v6]:port` or `ssh://user@host:port`. */
+/** Parses `user@host:port`, `host`, `[v6]:port` or `ssh://user@host:port`. */
 export function parseJump(jump: string): { readonly host: string; readonly user?: string; readonly port?: number } {
   const parts = /^(?:ssh:\/\/)?(?:(?<user>[^@]+)@)?(?:\[(?<v6>[^\]]+)\]|(?<host>[^:]+))(?::(?<port>\d+))?\/?$/.exec(
     jump,

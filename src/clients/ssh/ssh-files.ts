@@ -1,4 +1,4 @@
-// Reads the files of SSH only once, however many nodes there are.
+// Reads each SSH file (config, known_hosts, keys) only once, however many nodes there are.
 import { globSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { ifThere } from '../../base/errors.ts'
@@ -6,13 +6,13 @@ import { readSmallFile } from '../../base/files/small-file.ts'
 import { expandTilde, type Identity, readIdentity } from './identities.ts'
 import { type KnownKey, parseKnownHosts } from './known-hosts.ts'
 
-/** Failed reads are tried again. */
+/** A cache of SSH files. Failed reads are not cached. */
 export interface SshFiles {
-  /** Empty if the file does not exist. */
+  /** Returns the file's text, or '' if it does not exist. */
   text(path: string): Promise<string>
   knownKeys(file: string): Promise<readonly KnownKey[]>
   identity(file: string): Promise<Identity>
-  /** In order. */
+  /** Returns the files that match a glob pattern, sorted by path. */
   matching(pattern: string): readonly { readonly path: string; readonly text: string }[]
 }
 
@@ -45,12 +45,12 @@ function once<T>(read: (path: string) => Promise<T>): (path: string) => Promise<
   }
 }
 
-/** Enough for the known_hosts of a hundred thousand hosts. */
+/** This size limit is enough for the known_hosts of a hundred thousand hosts. */
 const largestFile = 64 * 1024 * 1024
 
 /**
- * Empty if the file does not exist. Any other error is thrown: a half-read file could hide a
- * @revoked line.
+ * Returns '' if the file does not exist. Any other error is thrown, because a half-read file could hide a @revoked
+ * line.
  */
 const readIfThere = async (path: string): Promise<string> =>
   (await ifThere(readSmallFile(path.replaceAll('%d', homedir()), largestFile))) ?? ''

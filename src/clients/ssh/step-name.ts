@@ -6,7 +6,7 @@ export interface StepName {
   readonly run: string
   /** The plan's part id, for example `masters/m2/upgrade`. */
   readonly part: string
-  /** `nodeBase` by default. */
+  /** The base folder on the node, `nodeBase` by default. */
   readonly base?: string
 }
 
@@ -27,7 +27,7 @@ export function escapeName(name: string): string {
   return escaped.join('')
 }
 
-/** @throws Error if `escapeName` can't have made it */
+/** Reverses `escapeName`. @throws Error if the text is not a valid result of it */
 export function unescapeName(escaped: string): string {
   const bytes = Buffer.from(
     escaped.replaceAll(/_([0-9a-f]{2})/g, (_all, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
@@ -53,5 +53,5 @@ export function stepPaths({ run, part, base = nodeBase }: StepName): {
   return { base, runFolder: `${base}/${runName}`, folder: `${base}/${runName}/${partName}`, unit }
 }
 
-/** Each try has its own name on the node, so that nobody reads the result of an earlier one. */
+/** Gives each attempt its own name on the node, so that nobody reads the result of an earlier attempt. */
 export const partOfTry = (part: string, attempt: number): string => (attempt === 1 ? part : `${part}/try-${attempt}`)

@@ -2,15 +2,14 @@
 import { rootFolderFunctions } from './other-user.ts'
 
 /**
- * Before coreutils 8.24, `sync FILE` warns and syncs everything, which is fine; so only its exit
- * counts.
- * `keep NAME TEXT` writes a file atomically.
+ * Defines `keep NAME TEXT`, which writes a file atomically. Before coreutils 8.24, `sync FILE` warns and syncs
+ * everything. That is fine, so only its exit code is checked.
  */
 export const writeFunctions = `
 synced() { sync "$@" 2>/dev/null; }
 keep() { printf '%s\\n' "$2" >"$1.new" && synced "$1.new" && mv -f "$1.new" "$1" && synced "\${1%/*}"; }`
 
-/** `showUnit NAME` sets `$shown`. systemctl can fail without a word on stderr. */
+/** Defines `showUnit NAME`, which sets `$shown`. It prints its own error, because systemctl can fail silently. */
 const showing = `
 showUnit() {
   shown=$(systemctl show -p LoadState -p ActiveState -p SubState "$1.service") && return
@@ -19,8 +18,8 @@ showUnit() {
 }`
 
 /**
- * Prints what is known about the step. The unit writes `exit` before it ends, so ask for the unit
- * first. Red Hat's systemd 219 has no InvocationID, and exits with 1 if asked for it.
+ * Defines `look`, which prints the step's state. The unit writes `exit` before it ends, so the unit is queried first.
+ * Red Hat's systemd 219 has no InvocationID, and exits with 1 if asked for it.
  */
 const looking = `${showing}
 look() {
@@ -37,8 +36,9 @@ look() {
 }`
 
 /**
- * The file `last` names the step that was started last on this node. This prints it if it is
- * another step and still running: with its start, the time now, and that of its last output. Transient units don't survive a reboot.
+ * Defines `otherAtWork`. The file `last` names the step that was started last on this node. If that is another step and
+ * still running, it is printed with its start time, the current time and the time of its last output. Transient units
+ * don't survive a reboot.
  */
 const asking = `${showing}
 otherAtWork() {
@@ -57,7 +57,9 @@ otherAtWork() {
   echo "busy=$lastUnit $place $since $(date +%s) $(stat -c %Y "$base/$place/output" 2>/dev/null)"
 }`
 
-/** Sets `$seen` and `$by`: the highest fencing token that was here, and its run. */
+/**
+ * Defines `readToken`, which sets `$seen` to the highest fencing token that this node has seen, and `$by` to its run.
+ */
 const readingToken = `
 readToken() {
   seen='' by=''
@@ -66,10 +68,10 @@ readToken() {
   case $seen in ''|*[!0-9]*) echo "$base/token holds no number" >&2; exit 6;; esac
 }`
 
-/** Used to start and follow a step, and by the steps of an upgrade. */
+/** The programs needed to start and follow a step, and by the steps of an upgrade. */
 const programs = 'systemd-run flock sync base64 mktemp curl sha256sum bash'
 
-/** $1 base, $2 folder, $3 unit. Does all that a start does before its first write. */
+/** Does everything that starting a step does before its first write. $1: base, $2: folder, $3: unit. */
 export const probeScript = `
 set -u
 base=$1 folder=$2 unit=$3
@@ -87,7 +89,7 @@ readToken
 otherAtWork >/dev/null || exit
 look`
 
-/** $1 base, $2 unit. Prints nothing unless another step is running. */
+/** Prints the other step that is running, if there is one. $1: base, $2: unit. */
 export const otherRunningStepScript = `
 set -eu
 base=$1 unit=$2
@@ -104,9 +106,8 @@ look || exit
 if [ -n "$base" ] && busy=$(otherAtWork 2>/dev/null) && [ -z "$busy" ]; then echo other=none; fi`
 
 /**
- * What systemd runs: $1 folder, $2 token. `started` is written before the script runs, `exit` after
- * it.
- * INVOCATION_ID exists since systemd 232.
+ * The wrapper that systemd runs. It writes `started` before the step's script and `exit` after it. $1: folder, $2:
+ * token. INVOCATION_ID exists since systemd 232.
  */
 export const unitScript = `
 folder=$1 token=$2
@@ -122,10 +123,10 @@ keep "$folder/exit" "$code" || exit 91
 exit "$code"`
 
 /**
- * $1 base, $2 run's folder, $3 folder, $4 unit, $5 token, $6 run, $7 bytes of the script on stdin,
- * $8 unit script.
- * A lock lets only one caller start at a time. If a caller dies before systemd-run, the next one
- * can start the step. `last` is written before, so it always names the running step.
+ * Starts a step. A lock lets only one caller start at a time. If a caller dies before systemd-run, the next one can
+ * start the step. `last` is written first, so it always names the running step.
+ * $1: base, $2: run's folder, $3: folder, $4: unit, $5: token, $6: run, $7: bytes of the script on stdin, $8: unit
+ * script.
  */
 export const startScript = `
 set -eu
@@ -165,7 +166,10 @@ systemd-run --remain-after-exit --unit="$unit.service" --description="dcosctl $r
 echo start=begun
 look`
 
-/** $1 folder, $2 unit, $3 offset, $4 how long to wait for news, in fifths of a second. */
+/**
+ * Prints a step's state and new output. $1: folder, $2: unit, $3: offset, $4: how long to wait for output, in fifths of
+ * a second.
+ */
 export const followScript = `
 set -u
 folder=$1 unit=$2 offset=$3 patience=$4
@@ -183,7 +187,7 @@ done
 look || exit
 [ ! -f "$folder/output" ] || tail -c +$((offset + 1)) "$folder/output" | head -c 49152 | base64`
 
-/** $1 base, $2 run's folder, $3 unit. Ends the unit if it still runs. */
+/** Removes a run's folder, and stops the unit if it is still running. $1: base, $2: run's folder, $3: unit. */
 export const removeScript = `
 set -eu
 base=$1 runFolder=$2 unit=$3

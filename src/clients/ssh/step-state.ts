@@ -4,46 +4,46 @@ import { unescapeName } from './step-name.ts'
 
 export type StepState =
   | { readonly state: 'absent' }
-  /** Its folder exists, but nothing was done: it can be started. */
+  /** The step's folder exists, but nothing has run yet, so it can be started. */
   | { readonly state: 'claimed' }
   | {
       readonly state: 'running'
       readonly since: number | undefined
       readonly outputBytes: number
-      /** Since its last output, by the node's clock. */
+      /** The time since the step's last output, by the node's clock. */
       readonly silentSeconds?: number
     }
   | { readonly state: 'ended'; readonly exit: number; readonly outputBytes: number }
-  /** It started and did not end properly. Look at the node to see what it did. */
+  /** The step started but did not end properly. Inspect the node to see what it did. */
   | { readonly state: 'lost'; readonly why: string; readonly outputBytes: number }
 
 /** A running step, of any run. */
 export interface RunningStep {
   readonly run: string
   readonly part: string
-  /** Without `.service`. */
+  /** The systemd unit's name, without `.service`. */
   readonly unit: string
-  /** In seconds since 1970, by the node's clock. Unknown for a moment after the start. */
+  /** The start time in Unix seconds, by the node's clock. Unknown for a moment after the start. */
   readonly since: number | undefined
   readonly ageSeconds?: number
-  /** Since its last output. */
+  /** The time since the step's last output. */
   readonly silentSeconds?: number
 }
 
 export interface StepAnswer {
   readonly step: StepState
-  /** The text after the answer. */
+  /** The text that follows the state report. */
   readonly rest: string
   /**
-   * For a start: whether the step was started or found, a higher token and its owner, or another
-   * running step.
+   * The outcome of a start: whether the step was started or found (`start`), a higher token and its owner (`fenced`),
+   * or another running step (`busy`).
    */
   readonly start?: 'begun' | 'found'
   readonly fenced?: string
   readonly busy?: RunningStep
 }
 
-/** @throws Error for an answer that is incomplete or not from our scripts */
+/** Parses the output of a step script. @throws Error if it is incomplete or not from our scripts */
 export function readStepAnswer(printed: string): StepAnswer {
   const fenced = /^fenced=(.*)/.exec(printed)?.[1]
   if (fenced !== undefined) return { step: { state: 'absent' }, rest: '', fenced }
@@ -65,7 +65,7 @@ export function readStepAnswer(printed: string): StepAnswer {
   }
 }
 
-/** Undefined if no other step is named. @throws Error for a name that is not ours */
+/** Parses a `busy=` line. Returns undefined if there is none. @throws Error if it names a step that is not ours */
 export function readRunningStep(printed: string): RunningStep | undefined {
   if (!printed.startsWith('busy=')) return undefined
   const named =

@@ -4,14 +4,14 @@ import { type Sudo, sudoAsksAgain } from './framing.ts'
 import { quote } from './quote.ts'
 
 /**
- * `said` is the stderr before the script started, with LC_ALL=C. Undefined if it was not sudo that
- * failed.
+ * Recognizes a sudo failure in what stderr had before the script started (with LC_ALL=C). Returns undefined if sudo was
+ * not the cause.
  */
 export function sudoRefusal(node: string, user: string, sudo: Sudo, said: string): SudoRefused | undefined {
   if (sudo === 'none') return undefined
   const refuse = (what: string, ...next: string[]) =>
     new SudoRefused(node, { what, state: 'Nothing was run there.', next })
-  // Files are read in alphabetical order, and the last line wins.
+  // sudo reads these files in alphabetical order and the last matching line wins, hence the `zz-` prefix.
   const put = (line: string) => `on ${node}, as root, allow it:  echo ${quote(line)} >>/etc/sudoers.d/zz-dcosctl`
   const allow = put(`${user} ALL=(ALL) NOPASSWD: ALL`)
   if (/not in the sudoers file|may not run sudo|is not allowed to (execute|run)/i.test(said))

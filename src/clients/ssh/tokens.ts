@@ -9,7 +9,9 @@ interface Login {
   readonly user: string
 }
 
-/** What is unknown stays, so that the error about the missing file shows it. */
+/**
+ * Expands the tokens in a path. Unknown tokens are left in place, so that the error about the missing file shows them.
+ */
 export function expandTokens(path: string, { alias, host, port, user }: Login): string {
   const tokens: Readonly<Record<string, () => unknown>> = {
     '%': () => '%',

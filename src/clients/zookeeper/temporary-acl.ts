@@ -1,14 +1,17 @@
-// The ACL of a znode while the znodes below it are restored.
-// Its own ACL might keep the restore out.
+// The temporary ACL that a znode has while its descendants are restored, because its own ACL might lock the restore
+// out.
 import type { Acl } from '../../formats/zookeeper/acl.ts'
 
 /**
- * Marks what a resumed restore has to finish. Nobody can log in as this user, since it has no
+ * This entry marks znodes that a resumed restore still has to finish. Nobody can log in as this user, since it has no
  * digest.
  */
 const mark: Acl = { perms: 1, scheme: 'digest', id: 'dcosctl:restoring' }
 
-/** A session with credentials keeps others out meanwhile ('auth' stands for its own users). */
+/**
+ * Returns the temporary ACL. A session with credentials keeps others out in the meantime ('auth' stands for its own
+ * users).
+ */
 export const temporaryAcl = (hasCredentials: boolean): readonly Acl[] => [
   hasCredentials ? { perms: 31, scheme: 'auth', id: '' } : { perms: 31, scheme: 'world', id: 'anyone' },
   mark,
@@ -17,7 +20,7 @@ export const temporaryAcl = (hasCredentials: boolean): readonly Acl[] => [
 export const isTemporary = (acl: readonly Acl[]): boolean =>
   acl.some(({ scheme, id }) => scheme === mark.scheme && id === mark.id)
 
-/** CREATE and DELETE. */
+/** The permission bits for CREATE and DELETE. */
 const makesChildren = 12
 
 export const isOpenToAll = (acl: readonly Acl[]): boolean =>
@@ -34,7 +37,7 @@ export const isMasked = (acl: readonly Acl[]): boolean =>
 
 const text = ({ perms, scheme, id }: Acl): string => `${perms} ${scheme} ${id}`
 
-/** In any order. */
+/** True if both ACLs have the same entries, in any order. */
 export function sameEntries(one: readonly Acl[], other: readonly Acl[]): boolean {
   if (one === other) return true
   const [first, second] = [new Set(one.map(text)), new Set(other.map(text))]

@@ -1,9 +1,9 @@
-// Checks an age recipient without loading age, which every command would have to wait for.
+// Validates an age recipient without loading the age library, which would slow down every command.
 import { bech32 } from '@scure/base'
 import { wrongUsage } from '../../base/errors.ts'
 import type { ClusterFile } from './schema.ts'
 
-/** Bytes of the key, for the kinds that need no plugin (c2sp.org/age). */
+/** The key length in bytes for each recipient type that needs no plugin (c2sp.org/age). */
 const keyBytes: ReadonlyMap<string, number> = new Map([
   ['age', 32],
   ['age1pq', 1216],
@@ -11,7 +11,7 @@ const keyBytes: ReadonlyMap<string, number> = new Map([
   ['age1tagpq', 1249],
 ])
 
-/** Undefined if backups can be encrypted for it. */
+/** Returns why backups can't be encrypted for this recipient, or undefined if they can. */
 export function whyNoRecipient(text: string): string | undefined {
   const typo = 'has a typo; copy it again from:  age-keygen -y KEY-FILE'
   const decoded = bech32.decodeUnsafe(text, false)
@@ -22,7 +22,10 @@ export function whyNoRecipient(text: string): string | undefined {
   return key && key.length === wanted ? undefined : typo
 }
 
-/** For commands that take a backup. @throws DcosctlError USAGE if it can't be encrypted as the cluster file says */
+/**
+ * Called by commands that take a backup.
+ * @throws DcosctlError USAGE if a recipient in the cluster file is invalid
+ */
 export function requireRecipients({ encryption }: Pick<ClusterFile, 'encryption'>): void {
   const mistakes = (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
     const why = whyNoRecipient(recipient)

@@ -2,7 +2,10 @@
 import { wrongUsage } from '../../base/errors.ts'
 import { maxWaitSeconds, parseDuration } from './duration.ts'
 
-/** Seconds. @throws DcosctlError USAGE */
+/**
+ * Returns the duration in seconds.
+ * @throws DcosctlError USAGE
+ */
 export function durationOf(flag: string, text: string): number {
   const seconds = parseDuration(text)
   if (seconds !== undefined && seconds <= maxWaitSeconds) return seconds

@@ -2,11 +2,11 @@
 
 const units = { d: 86_400, h: 3600, m: 60, s: 1 } as const
 
-/** A timer that is set for longer fires at once (Node.js: 2^31 - 1 ms). */
+/** Node.js timers fire at once if they are set for more than 2^31 - 1 ms. */
 export const maxWaitSeconds = 24 * units.d
 export const longestWaitText = '24d'
 
-/** Seconds, or undefined if the text is not a duration. */
+/** Returns the duration in seconds, or undefined if the text is not a duration. */
 export function parseDuration(text: string): number | undefined {
   const match = /^(?:(\d+(?:\.\d+)?)d)?(?:(\d+(?:\.\d+)?)h)?(?:(\d+(?:\.\d+)?)m)?(?:(\d+(?:\.\d+)?)s)?$/.exec(text)
   if (!match || text === '') return undefined
@@ -19,7 +19,7 @@ export function parseDuration(text: string): number | undefined {
   )
 }
 
-/** 90 → `1 min 30 s` */
+/** Formats seconds for people: 90 becomes `1 min 30 s`. */
 export function sayDuration(seconds: number): string {
   const whole = Math.round(seconds)
   const parts = [
@@ -31,7 +31,7 @@ export function sayDuration(seconds: number): string {
   return said.length > 0 ? said.join(' ') : `${Math.max(0, Math.round(seconds * 10) / 10)} s`
 }
 
-/** `3 d 2 h`, `1 h 5 min`: the largest units. */
+/** Formats the time since `moment` in its largest units: `3 d 2 h`, `1 h 5 min`. */
 export function ageOf(moment: string | Date, now: Date, most = 2): string {
   const seconds = Math.max(0, (now.getTime() - new Date(moment).getTime()) / 1000)
   const [days, hours] = [Math.floor(seconds / units.d), Math.floor((seconds % units.d) / units.h)]

@@ -25,13 +25,16 @@ export function currentUser(environment: NodeJS.ProcessEnv): CurrentUser {
 export const isOurs = ({ uid }: Pick<FileFacts, 'uid'>, account: CurrentUser): boolean =>
   uid === 0 || uid === account.uid || uid === account.sudoUid
 
-/** Why a file that was found in the current folder can't be trusted; undefined if it can. */
+/** Returns why a cluster file found in the current folder can't be trusted, or undefined if it can. */
 export function whyFoundIsUnsafe(file: FileFacts, account: CurrentUser): string | undefined {
   if (!isOurs(file, account)) return `it belongs to user ${file.uid}, not to you`
   if (account.uid === 0 && file.mode & groupWrites) return 'its group can write it, and you are root'
   return whyNamedIsUnsafe(file)
 }
 
-/** The same for a file named by the operator, who decides whose files to use. */
+/**
+ * Returns why a cluster file that the operator named can't be trusted. Any owner is fine, since the operator chose the
+ * file.
+ */
 export const whyNamedIsUnsafe = ({ mode }: Pick<FileFacts, 'mode'>): string | undefined =>
   mode & everybodyWrites ? 'everybody can write it' : undefined

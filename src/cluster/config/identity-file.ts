@@ -5,7 +5,6 @@ import { Secret } from '../../base/secret.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 import type { Decrypt } from '../../store/open-object.ts'
 
-/** Bytes. */
 const largest = 1024 * 1024
 
 /** @throws DcosctlError USAGE for a file that can't be read or holds no identity */

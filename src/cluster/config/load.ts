@@ -24,7 +24,7 @@ type Parsed =
   | { readonly file: ClusterFile; readonly warnings: readonly Mistake[] }
   | { readonly findings: readonly Mistake[] }
 
-/** The file with its defaults, or everything that is wrong with it. Pure. */
+/** Returns the parsed file with defaults filled in, or all of its errors. Pure. */
 export function parseClusterFile(text: string): Parsed {
   const tooLarge = whyTooLarge(text)
   if (tooLarge !== undefined) return { findings: [{ line: 1, path: '', says: tooLarge }] }
@@ -52,7 +52,7 @@ export function parseClusterFile(text: string): Parsed {
 const isOfEnsemble = (file: unknown): boolean =>
   typeof file === 'object' && file !== null && ('members' in file || ('kind' in file && file.kind === 'zookeeper'))
 
-/** Where another text is used than the one that was written. */
+/** Returns a warning for each duration that the schema shortened, by comparing the written and parsed values. */
 function cutWaits(written: unknown, used: unknown, path: Path = []): { readonly path: Path; readonly says: string }[] {
   if (typeof written === 'string' && typeof used === 'string')
     return written === used ? [] : [{ path, says: `is ${written}, which is too long: ${used} is used` }]
@@ -65,11 +65,13 @@ const andMore = (count: number) => ({ path: [], says: `and ${count} more` })
 
 export interface ConfigPlace {
   readonly path: string
-  /** Found in the current folder, which may belong to anybody, not named by the operator. */
+  /**
+   * True if the file is picked up from the current folder, which anybody may own, rather than named by the operator.
+   */
   readonly isFound: boolean
 }
 
-/** Where to look for a cluster file; the first one found wins. */
+/** Returns the paths to try for the cluster file. The first that exists wins. */
 export function clusterFilePlaces(
   flag: string | undefined,
   environment: NodeJS.ProcessEnv,
@@ -88,7 +90,7 @@ export function clusterFilePlaces(
 
 const texts = new WeakMap<ClusterFile, string>()
 
-/** The text as the operator wrote it, with comments. */
+/** Returns the original text of the cluster file, including comments. */
 export const textOfClusterFile = (file: ClusterFile): string => texts.get(file) ?? stringify(file)
 
 /** @throws DcosctlError USAGE if the file is missing, has mistakes, or may be somebody else's */
@@ -121,7 +123,7 @@ export async function loadClusterFile(
 
 const sayMistake = ({ line, path, says }: Mistake): string => `line ${line}: ${path ? `${path} ` : ''}${says}`
 
-/** Bytes. Ten thousand agents with names and addresses take 2 MB. */
+/** Ten thousand agents with names and addresses take 2 MB. */
 const maxBytes = 16 * 1024 * 1024
 
 async function readIfThere({ path, isFound }: ConfigPlace, account: CurrentUser): Promise<string | undefined> {
@@ -147,7 +149,7 @@ async function readIfThere({ path, isFound }: ConfigPlace, account: CurrentUser)
   }
 }
 
-/** Whoever made the folder chose its name, which may be a command for your shell. */
+/** The path is quoted in the hints, because someone else may have put shell code in the folder's name. */
 const unsafeFile = (path: string, why: string, isFound: boolean, isOpen: boolean): DcosctlError =>
   wrongUsage(
     `The cluster file ${path} is not used: ${why}. It can name commands that dcosctl runs as you.`,
@@ -155,7 +157,7 @@ const unsafeFile = (path: string, why: string, isFound: boolean, isOpen: boolean
     ...(isFound ? [`read it, then name it:  --config ${quoteIfNeeded(path)}`, 'or go to another folder'] : []),
   )
 
-/** Unions report the mistakes of each variant, so the closest variant counts. */
+/** Converts a zod issue to messages. A union reports errors for every variant, so only the closest match is used. */
 function mistakesOf(issue: z.core.$ZodIssue): { readonly path: Path; readonly says: string }[] {
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map(key => ({ path: [...issue.path, key], says: 'is not a key that dcosctl knows' }))
@@ -169,7 +171,7 @@ function mistakesOf(issue: z.core.$ZodIssue): { readonly path: Path; readonly sa
   return [{ path: issue.path, says: issue.code === 'invalid_type' ? wrongType(issue) : plain(issue.message) }]
 }
 
-/** As somebody says it who writes YAML. */
+/** Messages for values of the wrong type, worded for someone who writes YAML. */
 const types: Readonly<Record<string, string>> = {
   object: 'must have keys of its own',
   record: 'must have keys of its own',

@@ -9,7 +9,7 @@ import { type ClusterFile, mainStore } from './schema.ts'
 interface BrokenRule {
   readonly path: readonly (string | number)[]
   readonly says: string
-  /** The file is used all the same: an earlier release accepted it. */
+  /** True if the file is still used, because an earlier release accepted it. */
   readonly isWarning?: true
 }
 type Rule = (file: ClusterFile) => readonly BrokenRule[]
@@ -30,7 +30,10 @@ export function tooManyMasters(file: unknown): string | undefined {
   return Array.isArray(masters) && masters.length > mostMasters ? sayNumber(masters.length) : undefined
 }
 
-/** A node may use its own address as its name. Another address as a name misleads people, and may turn up as a node. */
+/**
+ * A node may use its own address as its name. Any other address as a name is misleading, and a node with that address
+ * may appear later.
+ */
 const uniqueNamesAndAddresses: Rule = ({ masters, members, nodes, bootstrap }) => {
   const list = members ? 'members' : 'masters'
   const broken: BrokenRule[] = []
@@ -62,7 +65,10 @@ const storeSaysHowItIsEncrypted: Rule = ({ store, encryption }) =>
     ? [{ path: ['store'], says: 'needs `encryption:` beside it: a list of age recipients, or the word none' }]
     : []
 
-/** Only commands that encrypt refuse them (`requireRecipients`): a restore must not wait for that. */
+/**
+ * An invalid recipient is only a warning, so that it can't block a restore. Commands that encrypt reject it
+ * (`assertValidRecipients`).
+ */
 const recipientsAreValid: Rule = ({ encryption }) =>
   (Array.isArray(encryption) ? encryption : []).flatMap((recipient, index) => {
     const says = whyNoRecipient(recipient)
@@ -86,7 +92,10 @@ const copiesAreElsewhere: Rule = file => {
   )
 }
 
-/** Only at Amazon: other servers choose what their names mean. Older backups must stay within reach, so it only warns. */
+/**
+ * Applies only to Amazon S3, since other servers define their own storage classes. Only warns, so that older backups
+ * stay accessible.
+ */
 const storageClassIsReadable: Rule = file =>
   storesOf(file)
     .filter(({ store }) => 's3' in store && !store.s3.endpoint && isArchiveClass(store.s3.storageClass))

@@ -5,7 +5,7 @@ import { chosenNamePattern } from '../../plan/facts/node-name.ts'
 import { parseSigner } from '../../store/signed.ts'
 import { longestWaitText, maxWaitSeconds, parseDuration } from './duration.ts'
 
-// Each schema is used a few times only: compiling it would take longer than it saves.
+// Each schema is used only a few times, so compiling it would cost more time than it saves.
 z.config({ jitless: true })
 
 const isDuration = (text: string): boolean => parseDuration(text) !== undefined
@@ -13,7 +13,7 @@ const noDuration = 'is not a duration such as 90s, 10m or 1h30m'
 
 const age = (byDefault: string) => z.string().refine(isDuration, noDuration).default(byDefault)
 
-/** Longer ones are cut: 0.1.0 accepted them, and its files stay valid. */
+/** Durations over the maximum are clamped, not rejected, so that files written for 0.1.0 stay valid. */
 const wait = z
   .string()
   .refine(isDuration, noDuration)
@@ -24,17 +24,17 @@ const duration = (byDefault: string) => wait.default(byDefault)
 const name = z.string().regex(chosenNamePattern, 'is not a name: letters, digits, dots and dashes')
 const port = z.int().min(1).max(65535)
 
-/** Where to read a secret; never the secret itself. */
+/** The source to read a secret from. The file never holds the secret itself. */
 const secret = z.union([
   z.strictObject({ env: z.string().min(1) }),
   z.strictObject({ file: z.string().min(1) }),
   z.strictObject({ command: z.string().min(1) }),
 ])
 
-/** A URL, or where to read one that contains a token. */
+/** A URL, or a secret source for a URL that contains a token. */
 const address = z.union([z.url({ protocol: /^https?$/, error: 'is not an http or https URL' }), secret])
 
-/** How to connect to a node, if not by its address. */
+/** Optional SSH settings for a node that is not reached directly at its address. */
 const dial = {
   host: z.string().min(1).optional(),
   port: port.optional(),
@@ -59,7 +59,7 @@ const patience = (within: string, every: string, steady: string) =>
     .strictObject({ within: duration(within), every: duration(every), steady: duration(steady) })
     .default({ within, every, steady })
 
-/** What `store` is called beside the names under `copies`. */
+/** The name of the `store` entry, used alongside the names under `copies`. */
 export const mainStore = 'main'
 
 const store = z.union([
@@ -82,7 +82,7 @@ const store = z.union([
   }),
 ])
 
-/** They stand in systemd units and in lists of the shell. */
+/** Only safe characters are allowed, because these paths end up in systemd units and shell word lists. */
 const nodePath = z
   .string()
   .regex(
@@ -90,7 +90,7 @@ const nodePath = z
     'is not an absolute path of letters, digits and ._-, without a slash at its end',
   )
 
-/** What `init` found out from its process. Every login compares it with the machine. */
+/** An ensemble member, as `init` discovered it from the running process. Every login checks it against the machine. */
 export const memberSchema = z.strictObject({
   name,
   address: z.ipv4(),
@@ -224,11 +224,11 @@ export const clusterFileSchema = z.strictObject({
       cluster: patience('2m', '5s', '0s'),
       master: patience('15m', '5s', '10s'),
       agent: patience('10m', '5s', '0s'),
-      /** How long a step on a node may print nothing before the run pauses. The step goes on. */
+      /** The time that a step on a node may stay silent before the run pauses. The step itself keeps running. */
       silence: duration('30m'),
     })
     .prefault({}),
-  /** What `dcosctl disk --prune` keeps. */
+  /** The retention limits for `dcosctl disk --prune`. */
   disk: z
     .strictObject({
       packagesAfter: age('7d'),
@@ -239,13 +239,13 @@ export const clusterFileSchema = z.strictObject({
     .prefault({}),
   checks: z
     .strictObject({
-      /** By the id of a check; `dcosctl check --all` lists them. */
+      /** Limits by check id. `dcosctl check --all` lists the ids. */
       limits: z.record(z.string(), z.number().min(0)).default({}),
     })
     .prefault({}),
   thresholds: z
     .strictObject({
-      /** As in DC/OS: 20 pings of 15 s (dcos/dcos gen/, MESOS_MAX_SLAVE_PING_TIMEOUTS). */
+      /** The default matches DC/OS: 20 pings of 15 s (dcos/dcos gen/, MESOS_MAX_SLAVE_PING_TIMEOUTS). */
       agentUnreachableAfter: duration('5m'),
       agentAlarmAfter: duration('4m'),
     })
@@ -266,7 +266,7 @@ export const ensembleFileSchema = clusterFileSchema
     masters: file.members,
   }))
 
-/** Of either kind. The `members` of an ensemble are its `masters` too. */
+/** The cluster file of a DC/OS cluster or a ZooKeeper ensemble. An ensemble's `members` also appear as `masters`. */
 export type ClusterFile = Omit<z.output<typeof clusterFileSchema>, 'kind'> & {
   kind?: 'dcos' | 'zookeeper' | undefined
   members?: readonly EnsembleMember[]

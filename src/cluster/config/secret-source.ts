@@ -8,10 +8,13 @@ import { Secret } from '../../base/secret.ts'
 import type { SecretSource } from './schema.ts'
 
 const commandTimeoutMs = 30_000
-/** Bytes. Node limits the output of commands to the same size. */
+/** Matches the limit that Node puts on the output of a command. */
 const longestSecret = 1024 * 1024
 
-/** Without trailing line ends. @throws DcosctlError USAGE that names the source, never the value */
+/**
+ * Returns the secret without trailing line breaks.
+ * @throws DcosctlError USAGE that names the source, never the value
+ */
 export async function readSecret(what: string, source: SecretSource, environment: NodeJS.ProcessEnv): Promise<Secret> {
   const value = (await readFrom(what, source, environment)).replace(/[\r\n]+$/, '')
   if (value !== '') return new Secret(value)
@@ -22,7 +25,7 @@ async function readFrom(what: string, source: SecretSource, environment: NodeJS.
   try {
     if ('env' in source) return environment[source.env] ?? ''
     if ('file' in source) return await readTypedFile(source.file, longestSecret)
-    // Node's children don't inherit what nohup ignores.
+    // Child processes of Node don't inherit nohup's ignored SIGHUP, so ignore it again.
     const command = isSighupIgnored(environment) ? `trap '' HUP; ${source.command}` : source.command
     const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], { timeout: commandTimeoutMs })
     return stdout

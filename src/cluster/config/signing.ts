@@ -10,20 +10,20 @@ import { parseSigner, type Signer } from '../../store/signed.ts'
 type OwnKey =
   | { readonly is: 'usable'; readonly key: PrivateSshKey; readonly path: string }
   | { readonly is: 'missing'; readonly path: string }
-  /** Never replaced: you may still repair it, and other hosts would not trust a new one. */
+  /** An unusable key is never replaced: it may still be repaired, and other hosts would not trust a new one. */
   | { readonly is: 'unusable'; readonly path: string; readonly why: string }
 
 export interface Signing {
-  /** Creates nothing. */
+  /** Returns this account's signing key, without creating one. */
   ownKey(): Promise<OwnKey>
-  /** Creates the key if there is none. Never throws: no backup fails for lack of a signature. */
+  /** Creates the key if there is none. Never throws, because a missing signature must not fail a backup. */
   ownOrNewKey(): Promise<Exclude<OwnKey, { is: 'missing' }>>
   trusted(): Promise<readonly Signer[]>
 }
 
 /**
  * @param owner `user@host`, written into a new key
- * @param signers lines of the cluster file, already checked
+ * @param signers the `signers` lines of the cluster file, already validated
  */
 export function openSigning(path: string, owner: string, signers: readonly string[]): Signing {
   let usable: Extract<OwnKey, { is: 'usable' }> | undefined

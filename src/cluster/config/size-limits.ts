@@ -1,10 +1,12 @@
 // Rejects files so large that checking them as a cluster file would take minutes.
 import { Lexer } from 'yaml'
 
-/** Lines and commas. Ten thousand agents with every setting make 60,000, read in about a second. */
+/**
+ * The limit on lines plus commas. Ten thousand agents with every setting make 60,000, which parse in about a second.
+ */
 const mostEntries = 100_000
 
-/** Why the file is too large to parse; undefined if it is not. */
+/** Returns why the file is too large to parse, or undefined if it is not. */
 export function whyTooLarge(text: string): string | undefined {
   let entries = 0
   for (const mark of ['\n', ','])
@@ -17,10 +19,10 @@ export function whyTooLarge(text: string): string | undefined {
   return `the file has ${size}. That is too much for a cluster file, which has at most ${mostEntries} entries`
 }
 
-/** An entry has up to five. The parser needs about 600 bytes for each. */
+/** An entry has up to five YAML tokens, and the parser needs about 600 bytes per token. */
 const mostTokens = 5 * mostEntries
 
-/** One line without commas can have millions of them. */
+/** Counts YAML tokens, because a single line without commas can hold millions of them. */
 function isTooDense(text: string): boolean {
   if (text.length <= mostTokens) return false
   let tokens = 0
@@ -28,7 +30,7 @@ function isTooDense(text: string): boolean {
   return false
 }
 
-/** The first mistakes, and how many more there are: finding the line of each takes time. */
+/** Keeps the first problems and counts the rest, because finding the line of each one is slow. */
 export function shortened<T>(all: readonly T[], sayRest: (count: number) => T): readonly T[] {
   return all.length <= mostMistakes ? all : [...all.slice(0, mostMistakes), sayRest(all.length - mostMistakes)]
 }

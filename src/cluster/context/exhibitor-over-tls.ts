@@ -1,15 +1,18 @@
-// Asks an Exhibitor that wants a client's certificate, with the one that lies on its master.
+// Queries an Exhibitor that requires a client certificate, using the one stored on its master.
 
 import type { ServiceAnswer } from '../../clients/http/service.ts'
 import { failureOf, SshConnectionLost, StrangeAnswer } from '../../clients/ssh/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { askOverTlsScript, noCertificate } from '../dcos/exhibitor.ts'
 
-/** How plain HTTP fails on a port that speaks TLS. */
+/** Returns true for the errors that plain HTTP gets from a TLS port. */
 export const maySpeakTls = (error: unknown): boolean =>
   error instanceof StrangeAnswer || error instanceof SshConnectionLost
 
-/** Undefined if the master has no certificate for it. @throws StrangeAnswer if it is not accepted */
+/**
+ * Returns Exhibitor's response, or undefined if the master has no client certificate.
+ * @throws ProtocolError if the certificate is not accepted
+ */
 export async function askExhibitorOverTls(
   host: Host,
   path: string,

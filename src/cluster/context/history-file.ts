@@ -1,4 +1,4 @@
-// Numbers over time, kept on this machine beside the runs of a cluster: a line of JSON each time.
+// Stores measurements over time in a local file beside the cluster's runs, one JSON line per sample.
 import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { z } from 'zod'
@@ -9,25 +9,28 @@ import { runsFolder } from '../../engine/runs.ts'
 
 export type Environment = Parameters<typeof runsFolder>[0]
 
-export class HistoryFile<T extends { /** ISO 8601. */ readonly at: string }> {
+export class HistoryFile<T extends { /** The time of the sample, in ISO 8601. */ readonly at: string }> {
   readonly #name: string
   readonly #format: z.ZodType<T>
   readonly #largest: number
 
-  /** `largest`: bytes. */
+  /** `maxBytes` limits the size of the file. */
   constructor(name: string, format: z.ZodType<T>, largest: number) {
     this.#name = name
     this.#format = format
     this.#largest = largest
   }
 
-  /** Oldest first; none if nothing was ever recorded. Lines that can't be read are left out. */
+  /** Returns the samples, oldest first, skipping unreadable lines. The list is empty if nothing was ever recorded. */
   async read(environment: Environment, cluster: string): Promise<readonly T[]> {
     const lines = await this.#lines(this.#path(environment, cluster))
     return lines.flatMap(line => this.#parse(line)).toSorted((a, b) => a.at.localeCompare(b.at))
   }
 
-  /** Drops the oldest lines once the file is full. @throws ZodError for what could not be read again */
+  /**
+   * Appends a sample, and drops the oldest ones once the file is full.
+   * @throws ZodError if the sample does not match the schema
+   */
   async record(environment: Environment, cluster: string, now: T): Promise<void> {
     const path = this.#path(environment, cluster)
     const lines = [...(await this.#lines(path)), JSON.stringify(this.#format.parse(now))]

@@ -1,5 +1,5 @@
-// What differs between the kinds of clusters, for the code that serves all of them.
-// The nodes that run ZooKeeper are `masters` everywhere in the code; an ensemble calls them members.
+// Hides the differences between DC/OS clusters and ZooKeeper ensembles from shared code. The code calls all nodes that
+// run ZooKeeper `masters`; in an ensemble they are members.
 import { refused } from '../../base/errors.ts'
 import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -24,7 +24,7 @@ export function memberNamed({ file }: WithFile, node: NodeName): EnsembleMember 
 export const zookeeperOn = (world: WithFile, node: NodeName): ZookeeperServer =>
   isEnsemble(world) ? zookeeperOfMember(memberNamed(world, node)) : zookeeperOfMaster
 
-/** It has all data, but no vote. */
+/** Returns true if the node is a ZooKeeper observer, which has all the data but no vote. */
 export const observes = (world: WithFile, node: NodeName): boolean =>
   isEnsemble(world) && memberNamed(world, node).observer === true
 
@@ -40,6 +40,9 @@ export function zookeeperLogsOn(world: WithFile, ...nodes: readonly NodeName[]):
   return `dcosctl node logs ${nodes.join(' ') || '--members'} --unit ${zookeeperOn(world, first).unit}`
 }
 
-/** What ZooKeeper's /cluster-id must hold. dcosctl writes none into an ensemble, whose members were identified at login. */
+/**
+ * Returns the id that ZooKeeper's /cluster-id must hold, or undefined for an ensemble: dcosctl writes no id there, and
+ * identifies the members at login.
+ */
 export const idInZookeeper = (world: WithFile): string | undefined =>
   isEnsemble(world) ? undefined : world.file.cluster.id

@@ -1,4 +1,4 @@
-// A long script on a node: begun once, found again, and followed to its end through dropped connections.
+// Runs a long script on a node: starts it only once, reattaches to it, and follows it across dropped connections.
 
 import { because } from '../../base/errors.ts'
 import { sayRoughly } from '../../cli/progress/durations.ts'
@@ -14,18 +14,21 @@ import { seconds } from '../config/time-limits.ts'
 import { adviceOnRunningStep } from './step-advice.ts'
 import { bootstrapName, type World } from './world.ts'
 
-/** Milliseconds without reaching the node after which following pauses the run; the node goes on by itself. */
+/** The run pauses if the node is unreachable for this long. The script keeps running on the node. */
 const giveUpAfterMs = 5 * 60_000
 
-/** Each try has a memory of its own on the node, so that the result of an earlier one is not taken for it. */
+/** Each attempt has its own record on the node, so that an earlier attempt's result is not mistaken for this one's. */
 export const stepNameOf = ({ file }: World, node: NodeName, { run, part, attempt }: StepContext): StepName => ({
   run,
   part: partOfTry(part, attempt),
-  // Several clusters may share a bootstrap host, and each counts its own tokens.
+  // Several clusters may share a bootstrap host, and each has its own sequence of fencing tokens.
   ...(file.bootstrap && node === bootstrapName && { base: `${nodeBase}/cluster-${escapeName(file.cluster.id)}` }),
 })
 
-/** What the node knows of this try. `unclear`: it works on something else, beside which nothing is started. */
+/**
+ * Returns the state of this attempt on the node. `unclear` means that another script is running there, so ours can't
+ * start.
+ */
 export async function lookAtScript(
   world: World,
   node: NodeName,
@@ -40,15 +43,17 @@ export async function lookAtScript(
 interface NodeScript {
   readonly node: NodeName
   readonly script: string
-  /** `upgrade script`. */
+  /** The script's name in messages, such as `upgrade script`. */
   readonly says: string
 }
 
 /**
- * Begins the script, or finds it again, and follows it to its end.
- * @throws InDoubt while nobody can say what became of it: it may be at work, so that this is no failed try, after which another one would begin;
- * and while the script of another try or run is at work on the node, beside which none is started
- * @throws StillRunning if it has been silent for too long; Fenced; ScriptFailed if the node could not start it, for example because its disk is full
+ * Starts the script or reattaches to it, and follows it until it ends.
+ * @throws StepInDoubtError if the script may still be running, so that no new attempt starts; also if the script of
+ * another attempt or run is running on the node
+ * @throws StepStillRunningError if the script has been silent for too long
+ * @throws Fenced
+ * @throws ScriptFailed if the node could not start it, for example because its disk is full
  */
 export async function scriptEnd(
   world: World,
@@ -83,7 +88,7 @@ export async function scriptEnd(
   }
 }
 
-/** Says each minute how long the script has been silent, and gives up at the limit. After a resume it waits that long again. */
+/** Reports each minute how long the script has been silent, and gives up at the limit. A resume restarts the wait. */
 function watchSilence({ file }: World, node: NodeName, says: string, name: StepName, say: StepContext['say']) {
   const limitSeconds = seconds(file.patience.silence)
   let saidMinutes = 0
@@ -102,7 +107,10 @@ function watchSilence({ file }: World, node: NodeName, says: string, name: StepN
 const hasStarted = async (host: Host, name: StepName): Promise<boolean> =>
   !['absent', 'claimed'].includes((await lookAtStep(host, name)).state)
 
-/** An earlier try, whose start or node went out of touch, or a run that was abandoned while its script went on. */
+/**
+ * Describes another script that is still running: an earlier attempt that we lost contact with, or one from an
+ * abandoned run.
+ */
 const beside = (node: NodeName, own: StepName, other: RunningStep) => ({
   unclear:
     `${describeRunningStep(node, other)}. No second script was started. ` +
@@ -110,7 +118,7 @@ const beside = (node: NodeName, own: StepName, other: RunningStep) => ({
   stillRuns: adviceOnRunningStep({ ...own, ...other, node }),
 })
 
-/** How a script ended that did not end well, with its last output. */
+/** Describes how a failed script ended. */
 export function sayEnd(says: string, ended: EndedStep): string {
   const how = ended.state === 'ended' ? `ended with exit ${ended.exit}` : `did not end normally (${ended.state})`
   return `the ${says} ${how}`

@@ -16,7 +16,10 @@ export interface ConfigFlag {
   readonly config?: string | undefined
 }
 
-/** Says on stderr what to correct. @throws DcosctlError USAGE with all mistakes */
+/**
+ * Loads the cluster file and prints its warnings to stderr.
+ * @throws DcosctlError USAGE with all mistakes
+ */
 export async function loadConfig(flags: ConfigFlag): Promise<ClusterFile> {
   const { file, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, process.env, process.cwd()))
   for (const warning of warnings) toStderr(`${warning}\n`)
@@ -27,7 +30,10 @@ export async function loadConfig(flags: ConfigFlag): Promise<ClusterFile> {
 export const signingFor = (file: Pick<ClusterFile, 'signers'>, environment: NodeJS.ProcessEnv): Signing =>
   openSigning(join(stateFolder(environment), 'signing-key'), `${userInfo().username}@${hostname()}`, file.signers)
 
-/** @param configKey where the cluster file names it. @throws DcosctlError USAGE if the cluster file has no store */
+/**
+ * @param configKey the store's key in the cluster file
+ * @throws DcosctlError USAGE if the cluster file has no store
+ */
 export async function openStore({ store }: Pick<ClusterFile, 'store'>, configKey = 'store'): Promise<Store> {
   if (!store) {
     throw wrongUsage('The cluster file names no store.', ...howToNameStore)
@@ -45,7 +51,7 @@ export async function openStore({ store }: Pick<ClusterFile, 'store'>, configKey
   return sayingWaits(await waitingFor('the bucket', options.bucket, opening))
 }
 
-/** Only runs write, and they show their own progress. */
+/** Shows the wait indicator for reads. Writes need none: only runs write, and they show their own progress. */
 const sayingWaits = (store: Store): Store => ({
   ...store,
   get: (key, range) => waitingFor('the store', store.where, store.get(key, range)),

@@ -1,4 +1,4 @@
-// Makes the world of a cluster file: nodes and store. Commands use `../open.ts`.
+// Creates the ClusterContext for a cluster file. Commands use `../open.ts` instead.
 
 import { dirname } from 'node:path'
 import { DcosctlError, refused } from '../../base/errors.ts'
@@ -18,7 +18,7 @@ import { memberNamed } from './kind.ts'
 import { openStore, signingFor } from './open-store.ts'
 import { type AtLogin, bootstrapName, dialOf, type Node, type World } from './world.ts'
 
-/** Connects to nodes when they are first needed. */
+/** Creates the context without connecting. Each node is connected when it is first needed. */
 export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): World {
   const nodes = new Map<NodeName, Node>()
   const reached = new Map<NodeName, Hosts>()
@@ -62,7 +62,10 @@ export function openWorld(file: ClusterFile, environment: NodeJS.ProcessEnv): Wo
   }
 }
 
-/** With two nodes of one name, a step could reach the wrong one. @throws DcosctlError REFUSED */
+/**
+ * Rejects two nodes with the same name, because a step could then reach the wrong one.
+ * @throws DcosctlError REFUSED
+ */
 function refuseDuplicateName(name: NodeName, address: string, known: string): void {
   if (address === known) return
   throw refused(
@@ -128,12 +131,12 @@ function bootstrapHosts(
 
 const scriptTimeoutMs = 30_000
 
-/** Nothing may be asked of it, so it counts as a master that is switched off: what can do without one goes on. */
+/** An empty master can't be used, so it counts as unreachable. Work that doesn't need it continues. */
 class EmptyMasterError extends Unreachable {}
 
 /**
- * Checks that this is the node we expect: addresses get reused. If sudo needs a password, asks as
- * the login user, so that another machine never sees it. Returns the answer if it is root's.
+ * Checks that this is the expected node, since addresses get reused. If sudo needs a password, the check runs as the
+ * login user, so that a wrong machine never sees the password. Returns the node's status if it was read as root.
  * @throws DcosctlError REFUSED; Unreachable for an empty master, EmptyMachine for an empty agent
  */
 export async function checkIdentity(

@@ -1,4 +1,4 @@
-// Refuses a store or a backup that is not the one that the plan names.
+// Makes sure that a run uses the store and the backup that its plan names.
 
 import { Failed } from '../../base/errors.ts'
 import type { Store } from '../../store/store.ts'

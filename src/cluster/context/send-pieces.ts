@@ -1,4 +1,4 @@
-// Sends a file to several nodes at once, in pieces, so that retries stay cheap.
+// Uploads a file to several nodes at once, in chunks, so that retries stay cheap.
 import { setTimeout as wait } from 'node:timers/promises'
 import { SshConnectionLost, TimeLimitPassed, Unreachable } from '../../clients/ssh/errors.ts'
 import type { Host, RunAs } from '../../clients/ssh/host.ts'
@@ -12,13 +12,16 @@ const tries = 4
 const retryDelayMs = 2_000
 
 export interface RemoteFile {
-  /** Called before each piece, so that lost connections are made again. */
+  /** Called before each chunk, so that a lost connection is reopened. */
   readonly host: () => Promise<Host>
   readonly as: RunAs
   readonly path: string
 }
 
-/** Returns what was sent. @throws NodeError if a piece fails several times */
+/**
+ * Returns the size and checksum of the uploaded data.
+ * @throws NodeError if a chunk fails several times
+ */
 export async function sendPieces(
   to: readonly RemoteFile[],
   source: AsyncIterable<Uint8Array>,
@@ -35,7 +38,10 @@ export async function sendPieces(
   return soFar()
 }
 
-/** `$1` file, `$2` its length so far (anything beyond is cut off), `$3` its new length. */
+/**
+ * Appends stdin to the file `$1`. `$2` is its length so far (anything beyond is truncated), and `$3` its expected new
+ * length.
+ */
 const pieceScript = `
 set -eu
 umask 077

@@ -1,11 +1,11 @@
-// Logs in to a node once more, beside the connection that everything else shares.
+// Opens a second SSH connection to a node, separate from the shared one.
 
 import type { Host } from '../../clients/ssh/host.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { openWorld } from './open.ts'
 import type { World } from './world.ts'
 
-/** The connection is cut when `work` ends, as if the line had dropped. */
+/** Runs `work` on a new connection, and then cuts it as if the network had failed. */
 export async function withSeparateLogin<T>(world: World, name: NodeName, work: (host: Host) => Promise<T>): Promise<T> {
   const separate = openWorld(world.file, process.env)
   const node = world.nodes.get(name)

@@ -1,4 +1,4 @@
-// Says what to type about a step that still runs on a node. dcosctl itself never ends a vendor's script.
+// Suggests commands for a step that is still running on a node. dcosctl itself never kills a vendor's script.
 
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { type StepName, stepPaths } from '../../clients/ssh/step-name.ts'
@@ -6,7 +6,7 @@ import type { NodeName } from '../../plan/types.ts'
 import { asRootOn } from '../dcos/units.ts'
 import { bootstrapName } from './world.ts'
 
-/** Returns how to wait for it, and how to end it. */
+/** Returns two suggestions: how to watch the step until it ends, and how to stop it. */
 export function adviceOnRunningStep(step: StepName & { readonly node: NodeName }): readonly string[] {
   const { node } = step
   const { folder, unit } = stepPaths(step)
@@ -19,7 +19,7 @@ export function adviceOnRunningStep(step: StepName & { readonly node: NodeName }
   ]
 }
 
-/** By the id of the step, which names what it is meant to do. */
+/** Describes the harm of stopping the step, judging by its id, which names its purpose. */
 function describeDamage({ node, part }: StepName & { readonly node: NodeName }): string {
   if (node === bootstrapName) return 'what is served stays as it is'
   if (isRehearsalStep(part)) return 'that is harmless'

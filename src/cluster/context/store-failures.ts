@@ -1,4 +1,4 @@
-// Tells a store that fails from other failures, so that another store can take its place.
+// Distinguishes store failures from other failures, so that another store can be used instead.
 import { isNotFound, type Store, StoreError } from '../../store/store.ts'
 import type { World } from './world.ts'
 
@@ -12,7 +12,10 @@ export async function testStore(world: World): Promise<StoreError | undefined> {
   }
 }
 
-/** A run's result has only words for what failed. `failure`: the store's first error since it last passed its test. */
+/**
+ * Wraps the store to capture its errors, because a run's result has only their text. `failure` returns the first error
+ * since the store last passed its check.
+ */
 export function watchingStore(world: World): { readonly watched: World; failure(): StoreError | undefined } {
   let first: StoreError | undefined
   const note = (error: unknown): never => {

@@ -14,11 +14,14 @@ export const copyNames = ({ file }: Pick<World, 'file'>): readonly string[] => O
 export const storeNames = (world: Pick<World, 'file'>): readonly string[] => [mainStore, ...copyNames(world)]
 export const storeNameOf = ({ copy }: Pick<World, 'copy'>): string => copy?.name ?? mainStore
 
-/** What the cluster file says of the store of `world`. */
+/** Returns the cluster file's settings for the context's current store. */
 export const storeSettings = ({ file, copy }: Pick<World, 'file' | 'copy'>): ClusterFile['store'] =>
   copy ? file.copies?.[copy.name] : file.store
 
-/** The same cluster, with its backups in that store; without a name, in the same one. @throws DcosctlError USAGE */
+/**
+ * Returns a context for the same cluster that uses the named store (by default, the current one).
+ * @throws DcosctlError USAGE
+ */
 export function inStore<W extends WithStore>(world: W, name: string = storeNameOf(world)): W {
   if (name === storeNameOf(world)) return world
   const openMain = world.copy?.openMain ?? world.store
@@ -36,7 +39,7 @@ export function requireStoreName(world: Pick<World, 'file'>, name: string): void
 
 const storeTimeoutMs = 30_000
 
-/** For a look at several stores: one that is silent must not hold up the answer about the others. */
+/** Limits the time for a query to one store, so that an unresponsive store does not hold up the others. */
 export const withStoreTimeLimit = <T>(look: Promise<T>, timeoutMs = storeTimeoutMs): Promise<T> =>
   withTimeLimit(
     timeoutMs,
@@ -48,7 +51,7 @@ type Failure = ReturnType<typeof errorJson>
 type WithCopies<Json> = Json & { readonly copies?: readonly ({ readonly name: string } & (Json | Failure))[] }
 
 /**
- * One store after the other, or `only` that one. A store that fails does not stop the others.
+ * Runs `work` on each store in turn, or just on `only`. A failing store does not stop the others.
  * @throws DcosctlError at the end if the main store gave no answer at all
  */
 export async function inEveryStore<Json extends object>(
@@ -100,7 +103,7 @@ function commonEnding(all: readonly Attempt<unknown>[], isChanging: boolean): Dc
   const first = failed[0]?.ending
   if (!first || first.code === 'USAGE') return first
   const about = (name: string, text: string) => `Store ${name}: ${text}`.split('\n')
-  // REFUSED promises that nothing was changed, in any store.
+  // REFUSED promises that nothing was changed in any store, so use FAILED once work has begun.
   const hasBegun = isChanging && all.some(({ ending }) => ending?.code !== 'REFUSED')
   return new DcosctlError(first.code === 'REFUSED' && hasBegun ? 'FAILED' : first.code, {
     what: failed.flatMap(({ name, ending }) => about(name, ending.message)),
@@ -110,7 +113,10 @@ function commonEnding(all: readonly Attempt<unknown>[], isChanging: boolean): Dc
   })
 }
 
-/** Advice about a copy must not act on the main store, where the same backup may be good. */
+/**
+ * Adds `--store NAME` to suggested commands, so that advice about a copy can't act on the main store, where the same
+ * backup may be good.
+ */
 export const adviceFor = (store: string | undefined, text: string): string =>
   store === undefined || store === mainStore
     ? text
@@ -119,7 +125,7 @@ export const adviceFor = (store: string | undefined, text: string): string =>
         `$& --store ${store}`,
       )
 
-/** For a backup that can't be had from one store: says where else to look. */
+/** Adds suggestions to try the other stores to the error for a backup that one store can't provide. */
 export function withOtherStores(world: World, used: string | undefined, error: unknown): unknown {
   const others = storeNames(world).filter(name => name !== (used ?? mainStore))
   const ending = toOperatorError(error)

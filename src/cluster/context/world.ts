@@ -1,4 +1,4 @@
-// What actions and checks work with: cluster file, nodes, services and store.
+// The context that actions and checks work with: cluster file, nodes, services and store.
 
 import { waitingFor } from '../../base/text/waiting.ts'
 import type { Service } from '../../clients/http/service.ts'
@@ -34,41 +34,41 @@ export interface AtLogin {
 export interface World {
   readonly file: ClusterFile
   readonly hosts: Hosts
-  /** Masters of the cluster file, and agents that were discovered or named by a plan. */
+  /** The masters from the cluster file, plus agents that were discovered or named by a plan. */
   readonly nodes: ReadonlyMap<NodeName, Node>
   /** Adds agents that were discovered. */
   addAgents(agents: readonly { readonly name: NodeName; readonly address: string }[]): void
   /** @throws DcosctlError USAGE if the cluster file has no store */
   store(): Promise<Store>
-  /** Set if `store` is one under `copies`. */
+  /** Set if `store` opens one of the `copies` instead of the main store. */
   readonly copy?: { readonly name: string; openMain(): Promise<Store> } | undefined
-  /** Where this account keeps what it knows about the cluster. */
+  /** The local folder in which this account keeps its state for the cluster. */
   readonly stateFolder?: string
   readonly signing: Signing
-  /** What each node told root about itself at the last login, and when (`performance.now()`). */
+  /** The status that each node reported to root at the last login, and when (`performance.now()`). */
   readonly atLogin?: ReadonlyMap<NodeName, AtLogin>
-  /** The same of an ensemble's members. */
+  /** The ZooKeeper setup that each ensemble member reported at the last login. */
   readonly setupAtLogin?: ReadonlyMap<NodeName, ServerSetup>
-  /** Nodes that a person has accepted without role and cluster id, to reinstall them. */
+  /** Nodes that the operator has accepted for a reinstall although they have no role and cluster id. */
   readonly mayBeEmpty?: Set<NodeName>
-  /** By address: what a resumed run calls its agents, whatever the cluster file says by now. */
+  /** Agent names by address from the plan of a resumed run. They override the current cluster file. */
   readonly plannedNames?: Map<string, NodeName>
   close(): Promise<void>
 }
 
-/** All that is needed to read backups. */
+/** The part of the context that is needed to read backups. */
 export type WithStore = Pick<World, 'file' | 'signing' | 'store' | 'copy' | 'stateFolder'>
 
-/** How to connect to a node, according to the cluster file. */
+/** Returns the SSH connection settings for a node, from the cluster file. */
 export function dialOf(file: ClusterFile, { name, address }: Pick<Node, 'name' | 'address'>): NodeToReach {
   const { host, port, user, jump } = file.masters.find(master => master.name === name) ?? file.nodes[address] ?? {}
   return { name, address, host: host ?? address, port, user, jump }
 }
 
-/** Milliseconds for one small question to one node. */
+/** The timeout for a small request to one node. */
 const small = { timeoutMs: 15_000 } as const
 
-/** Bytes of a response that lists all agents, tasks or apps: 10,000 agents make about 100 MB. */
+/** The size limit for a response that lists all agents, tasks or apps: 10,000 agents make about 100 MB. */
 export const largestAnswer = 256 * 1024 * 1024
 
 const big = { timeoutMs: 60_000, maxBytes: largestAnswer } as const
@@ -90,14 +90,17 @@ const services = {
   balancer: { ports: [statsPort], says: 'Marathon-LB' },
 } as const
 
-/** Says which service the port belongs to. */
+/** Creates an error for a closed port that names the service that should be listening. */
 export const notRunning = (says: string, node: NodeName, ...ports: readonly number[]): PortClosed =>
   new PortClosed(node, {
     what: `${says} is not running on ${node}: nothing listens on port ${ports.join(' or ')}`,
     next: ['see what is wrong:  dcosctl check'],
   })
 
-/** A service on a node, through SSH to that node, so that no proxy or cache answers for it. */
+/**
+ * Returns an HTTP client for a service on a node. It tunnels through SSH to that node, so that no proxy or cache can
+ * answer instead.
+ */
 export function serviceOn(
   { hosts }: Pick<World, 'hosts'>,
   node: NodeName,

@@ -1,12 +1,12 @@
-// Finds on its host why Mesos does not take an agent. Pure parser beside the script.
+// A script and its parser that find out on an agent's host why Mesos rejects the agent.
 import { settingsFile } from './agent-settings.ts'
 import { mesosFolderFunction } from './mesos-folders.ts'
 import { readSaid, sayFunction } from './said.ts'
 import { units } from './units.ts'
 
 /**
- * systemd starts such an agent again every few seconds, for ever. What it says when its attributes or resources were changed
- * depends on its policy (apache/mesos src/slave/compatibility.cpp).
+ * systemd restarts a rejected agent every few seconds, forever. The message that it logs after a change of attributes
+ * or resources depends on its reconfiguration policy (apache/mesos src/slave/compatibility.cpp).
  */
 export const agentRefusalScript = `${sayFunction}
 ${mesosFolderFunction}
@@ -19,9 +19,9 @@ say changed "$(timeout 10 journalctl --quiet --no-pager --output=cat --since='2 
 
 export interface AgentOnDisk {
   readonly id: string | undefined
-  /** Whether it ended because its attributes or resources were changed. */
+  /** True if the agent exited because its attributes or resources were changed. */
   readonly isChanged: boolean
-  /** Without this link it joins with a new id. systemd starts it again by itself. */
+  /** The path of the `latest` link. If it is removed, the agent joins with a new id when systemd next restarts it. */
   readonly latest: string
 }
 

@@ -2,7 +2,10 @@
 import { readSaid, sayFunction } from './said.ts'
 import { units } from './units.ts'
 
-/** The files in the order in which systemd reads them. Old versions of it say `EnvironmentFile`. */
+/**
+ * Prints the settings from the environment files in the order in which systemd reads them. Old versions of systemd call
+ * the property `EnvironmentFile`.
+ */
 export const agentSettingsScript = `
 ${sayFunction}
 for unit in ${units.agent} ${units.publicAgent}; do
@@ -17,14 +20,17 @@ done
 true
 `
 
-/** Where operators set them (dcos/dcos packages/mesos/extra/dcos-mesos-slave.service). */
+/**
+ * The files in which operators set attributes and resources (dcos/dcos packages/mesos/extra/dcos-mesos-slave.service).
+ */
 export const settingsFile = {
   attributes: '/var/lib/dcos/mesos-slave-common',
   resources: '/var/lib/dcos/mesos-resources',
 }
 
 /**
- * By name, such as `MESOS_ATTRIBUTES`; undefined if the node does not say which files count.
+ * Returns the settings after the next start by name, such as `MESOS_ATTRIBUTES`, or undefined if the node lists no
+ * environment files.
  * @param reinstalls whether /opt/mesosphere is replaced before the start
  */
 export function settingsAfterStart(output: string, reinstalls: boolean): ReadonlyMap<string, string> | undefined {
@@ -43,18 +49,21 @@ export function settingsAfterStart(output: string, reinstalls: boolean): Readonl
   return file === undefined ? undefined : settings
 }
 
-/** What somebody added there. DC/OS sets this one itself (dcos/dcos gen/dcos-config.yaml). */
+/**
+ * Returns true for attributes added by hand under /opt/mesosphere. DC/OS sets `public_ip:true` itself (dcos/dcos
+ * gen/dcos-config.yaml).
+ */
 const isLost = (file: string, name: string, setting: string): boolean =>
   file.startsWith('/opt/mesosphere/') && name === 'MESOS_ATTRIBUTES' && setting !== 'public_ip:true'
 
-/** As `systemctl show` prints `Environment=` of a unit. Files override it. */
+/** Parses a unit's `Environment=` as `systemctl show` prints it. Environment files override these values. */
 const environmentIn = (text: string): readonly (readonly [string, string])[] =>
   [...text.matchAll(/"((?:[^"\\]|\\.)*)"|(\S+)/g)].flatMap(([, quoted, plain = '']) => {
     const [, name, value] = /^(MESOS_\w+)=(.*)$/s.exec(quoted?.replace(/\\(.)/g, '$1') ?? plain) ?? []
     return name === undefined || value === undefined ? [] : [[name, value] as const]
   })
 
-/** As systemd reads an EnvironmentFile. */
+/** Unquotes a value the way systemd does in an EnvironmentFile. */
 function withoutQuotes(text: string): string {
   const [, quote, inner = text] = /^(['"])(.*)\1$/.exec(text) ?? []
   return quote === "'" ? inner : inner.replace(/\\(.)/g, '$1')

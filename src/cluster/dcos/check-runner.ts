@@ -2,14 +2,14 @@
 import { z } from 'zod'
 
 /**
- * Sets `runner`. DC/OS 1.10 and 1.11 have it in dcos-diagnostics, if at all: looked for
- * as the upgrade script does (dcos/dcos dcos_installer/upgrade.py).
+ * Sets the shell variable `runner` to the check runner, found the same way as in the upgrade script (dcos/dcos
+ * dcos_installer/upgrade.py). DC/OS 1.10 and 1.11 have it in dcos-diagnostics, if at all.
  */
 export const findRunnerScript = `runner=none
 if [ -f /opt/mesosphere/bin/dcos-check-runner ]; then runner=dcos-check-runner
 elif [ -f /opt/mesosphere/etc/dcos-diagnostics-runner-config.json ]; then runner=dcos-diagnostics; fi`
 
-/** The runner prints one JSON for each kind of check. */
+/** Runs the node and cluster checks, and prints one line of JSON for each kind. */
 export const checkRunnerScript = `
 ${findRunnerScript}
 echo "runner=$runner"
@@ -20,7 +20,7 @@ echo "runner=$runner"
 done
 `
 
-/** Whether the node has DC/OS' own checks at all. */
+/** Returns true if the node has DC/OS' own check runner. */
 export const hasChecks = (output: string): boolean => !/^runner=none$/m.test(output)
 
 const ran = z.object({
@@ -34,7 +34,10 @@ const ran = z.object({
     .optional(),
 })
 
-/** What is wrong; empty if all checks passed, or if there are none. The runner may exit with 0 and print an `error`. */
+/**
+ * Returns a message per failure, or nothing if all checks passed or there are none. The runner may exit with 0 and
+ * still print an `error`.
+ */
 export function failedChecks(output: string): readonly string[] {
   if (!hasChecks(output)) return []
   const wrong: string[] = []
@@ -63,7 +66,7 @@ function failuresOf(kind: 'node-poststart' | 'cluster', text: string): readonly 
   return []
 }
 
-/** What a single check says. Undefined if there is none of that name, or it did not end in time. */
+/** Returns the result of the named check, or undefined if there is no such check or it timed out. */
 export function resultOfCheck(
   name: string,
   text: string,

@@ -4,13 +4,16 @@ import { parse, YAMLError } from 'yaml'
 import { z } from 'zod'
 import { refused } from '../../base/errors.ts'
 
-/** Without secrets (dcos/dcos gen/dcos-config.yaml). */
+/** The cluster's config.yaml on a node, with the secrets hidden (dcos/dcos gen/dcos-config.yaml). */
 export const runningConfigFile = '/opt/mesosphere/etc/user.config.yaml'
 export const runningConfigScript = `cat /opt/mesosphere/etc/user.config.full.yaml 2>/dev/null || cat ${runningConfigFile}`
 
 export type Settings = ReadonlyMap<string, unknown>
 
-/** As PyYAML reads it. @throws DcosctlError REFUSED, without quoting the text: it has secrets */
+/**
+ * Parses a config.yaml the way PyYAML does.
+ * @throws DcosctlError REFUSED, without quoting the text, which holds secrets
+ */
 export function readSettings(text: string, name: string): Settings {
   try {
     const parsed: unknown = parse(text, { version: '1.1', uniqueKeys: false, logLevel: 'error' })
@@ -22,7 +25,7 @@ export function readSettings(text: string, name: string): Settings {
   }
 }
 
-/** Nodes have lists, numbers and booleans as JSON in a string (gen/__init__.py, stringify_configuration). */
+/** Nodes store lists, numbers and booleans as JSON strings (gen/__init__.py, stringify_configuration). */
 function fromJson(value: unknown): unknown {
   try {
     return typeof value === 'string' ? JSON.parse(value) : value
@@ -31,7 +34,9 @@ function fromJson(value: unknown): unknown {
   }
 }
 
-/** Of settings that must not change (gen/calc.py): writing one down changes nothing. */
+/**
+ * The defaults of settings that must not change (gen/calc.py), so that spelling out a default is not seen as a change.
+ */
 const defaults: Settings = new Map<string, unknown>([
   ['mesos_master_work_dir', '/var/lib/dcos/mesos/master'],
   ['mesos_agent_work_dir', '/var/lib/mesos/slave'],
@@ -40,7 +45,7 @@ const defaults: Settings = new Map<string, unknown>([
 
 function settingOf(settings: Settings, key: string): unknown {
   const value = settings.get(key) ?? defaults.get(key)
-  // The installer sorts them before it numbers the ZooKeeper servers.
+  // The order is irrelevant: the installer sorts the masters before it numbers the ZooKeeper servers.
   return key === 'master_list' && Array.isArray(value) ? new Set(value) : value
 }
 
@@ -62,5 +67,5 @@ const dangers: readonly (readonly [keys: RegExp, why: string])[] = [
   [/^dcos_overlay_(enable|network)$/, 'the overlay log and running tasks keep the old networks'],
 ]
 
-/** Why this setting must not change on a running cluster; undefined if we know no reason. */
+/** Returns why this setting must not change on a running cluster, or undefined if we know no reason. */
 export const dangerOfChanging = (key: string): string | undefined => dangers.find(([keys]) => keys.test(key))?.[1]

@@ -4,12 +4,15 @@ import type { Settings } from './config-yaml.ts'
 import { sayFunction } from './said.ts'
 
 export interface DetectScript {
-  /** Where nodes have it. */
+  /** The path at which the script is installed on nodes. */
   readonly program: string
-  /** As config.yaml names it, such as `genconf/ip-detect`. */
+  /** The script's path in config.yaml, such as `genconf/ip-detect`. */
   readonly source: string
   readonly decides: string
-  /** DC/OS installs it only where fault domains are enabled, which the edition decides unless config.yaml does. */
+  /**
+   * True if DC/OS installs the script only with fault domains enabled. The edition decides that, unless config.yaml
+   * does.
+   */
   readonly isOptional: boolean
 }
 
@@ -26,7 +29,10 @@ const kinds = [
   },
 ]
 
-/** Returns those that come from a file. Others are in config.yaml itself, and are compared with it. */
+/**
+ * Returns the detect scripts that come from a file. The others are inline in config.yaml and are compared as part of
+ * it.
+ */
 export const listDetectScripts = (settings: Settings): readonly DetectScript[] =>
   kinds.flatMap(({ key, program, defaultSource, decides }) => {
     const source = String(settings.get(`${key}_filename`) ?? defaultSource)
@@ -43,7 +49,10 @@ export const listDetectScripts = (settings: Settings): readonly DetectScript[] =
     ]
   })
 
-/** `hashScript FILE`. The installer reads them as text, which turns CRLF into LF. */
+/**
+ * Defines the shell function `hashScript FILE`. It turns CRLF into LF first, like the installer, which reads the
+ * scripts as text.
+ */
 export const hashScriptFunction = `hashScript() { [ ! -f "$1" ] || sed 's/\\r$//' "$1" | sha256sum | cut -d ' ' -f 1; }`
 
 /** Prints `N=DIGEST` for argument N, counted from 0. The digest is empty if there is no such file. */

@@ -7,13 +7,16 @@ export const exhibitor = { ports: [8181], says: 'Exhibitor' } as const
 
 export const tlsFolder = '/var/lib/dcos/exhibitor-tls-artifacts'
 
-/** It uses TLS if all of them are there (dcos/dcos start_exhibitor.py). */
+/** Exhibitor uses TLS if all of these files exist (dcos/dcos start_exhibitor.py). */
 export const keyStores = ['truststore.jks', 'clientstore.jks', 'serverstore.jks'] as const
 
 const row = z.object({ hostname: nodeName, code: z.number(), description: z.string(), isLeader: z.boolean() })
 export type ExhibitorRow = z.output<typeof row>
 
-/** `isLeader`: leads ZooKeeper. Code 3 is `serving` (dcos/exhibitor ClusterResource.java). */
+/**
+ * Returns the status of each server. `isLeader` marks the ZooKeeper leader, and code 3 means "serving" (dcos/exhibitor
+ * ClusterResource.java).
+ */
 export const clusterStatus = (service: Service): Promise<ExhibitorRow[]> =>
   askJson(service, '/exhibitor/v1/cluster/status', z.array(row))
 
@@ -22,8 +25,9 @@ export const serving = 3
 const configState = z.object({ config: z.object({ rollInProgress: z.boolean() }) })
 
 /**
- * During a rolling configuration change Exhibitor restarts one ZooKeeper after another. Undefined with
- * exhibitor_admin_password: without it, only the status is open (recorded in test/fixtures/exhibitor).
+ * Returns true during a rolling configuration change, in which Exhibitor restarts one ZooKeeper after another. Returns
+ * undefined if exhibitor_admin_password is set: only the status is then readable without it (recorded in
+ * test/fixtures/exhibitor).
  */
 export async function rollInProgress(service: Service): Promise<boolean | undefined> {
   const path = '/exhibitor/v1/config/get-state'
@@ -32,9 +36,10 @@ export async function rollInProgress(service: Service): Promise<boolean | undefi
 }
 
 /**
- * With mutual TLS (DC/OS Enterprise from 2.0 on) it wants a certificate that only root of a master can read: curl asks
- * there, and the key stays. `$1` the master's address, `$2` path, `$3` seconds. Prints the body and, in a last line, the status.
- * DC/OS puts `localhost` into the server's certificate (dcos/dcos start_exhibitor.py). Works with curl 7.29 (EL7).
+ * Queries Exhibitor with curl on the master. With mutual TLS (DC/OS Enterprise 2.0 and later) Exhibitor needs a
+ * certificate that only root there can read, and the key never leaves the master. `$1` is the master's address, `$2`
+ * the path, `$3` the timeout in seconds. Prints the body, then the status on the last line. DC/OS puts `localhost` into
+ * the server's certificate (dcos/dcos start_exhibitor.py). Works with curl 7.29 (EL7).
  */
 export const askOverTlsScript = `
 folder=${tlsFolder}
@@ -42,5 +47,5 @@ folder=${tlsFolder}
 exec curl -q -sS -g --noproxy '*' --max-time "$3" -w '\\n%{http_code}' --cacert "$folder/root-cert.pem" \
   --cert "$folder/client-cert.pem" --key "$folder/client-key.pem" --resolve "localhost:${exhibitor.ports[0]}:$1" "https://localhost:${exhibitor.ports[0]}$2"`
 
-/** The exit of the script above where a master has no such certificate. */
+/** The exit code of the script above if the master has no client certificate. */
 export const noCertificate = 90

@@ -1,7 +1,10 @@
 // Finds the full disks of a node.
 import { dcosData, zookeeperData, zookeeperTransactions } from './service-data.ts'
 
-/** `fullDisks` prints `KIB_FREE MOUNT` of each file system that a service writes to, if less than 1 % and 16 MiB are free, or no inode. */
+/**
+ * Defines the shell function `fullDisks`. It prints `KIB_FREE MOUNT` for each file system that a service writes to, if
+ * less than 1 % and 16 MiB are free, or no inode is.
+ */
 export const fullDisksFunction = `
 fullDisks() {
   for what in k i; do

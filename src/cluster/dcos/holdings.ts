@@ -1,4 +1,4 @@
-// Finds out which optional parts a master and the bootstrap host have.
+// Finds out which optional components a master and the bootstrap host have.
 import { Failed } from '../../base/errors.ts'
 import { hasNone } from '../../plan/facts/omissions.ts'
 import { units } from './units.ts'
@@ -15,7 +15,7 @@ name=etcd-data has test -d /var/lib/dcos/etcd
 
 export interface MasterHolds {
   readonly metronome: boolean
-  /** True, or why it can't be copied. */
+  /** True if the IAM database can be backed up, or else the reason why not. */
   readonly iam: true | string
   readonly etcd: true | string
 }
@@ -40,7 +40,7 @@ export function readMasterHolds(output: string): MasterHolds {
   }
 }
 
-/** `$1`: a folder. Says whether it is a genconf folder, and how many bytes its `serve` has. */
+/** Prints whether `$1` is a genconf folder, and the size of its `serve` subfolder in bytes. */
 export const genconfScript = `
 [ -f "$1/config.yaml" ] && echo genconf=yes || echo genconf=no
 [ -d "$1/serve" ] && echo "serve=$(du -s -B1 "$1/serve" | cut -f1)" || echo serve=0

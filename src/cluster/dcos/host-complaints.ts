@@ -1,4 +1,4 @@
-// What is wrong with a node's host. Health checks and upgrades judge it alike.
+// Finds problems with a node's host. Health checks and upgrades share these rules.
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
 import type { NodeHost } from './node-host.ts'
@@ -7,7 +7,7 @@ import { zookeeperTransactions } from './service-data.ts'
 export const complainOfClock = ({ clock }: NodeHost): Complaint =>
   clock ? (clock.isInSync ? undefined : clock.says) : notMeasured('if it is in sync')
 
-/** Our own limit, in percent. */
+/** The minimum free disk space in percent. This limit is our own, not one from DC/OS. */
 export const freeSpace = { id: 'disk-space', usual: 20 }
 
 const leastForZookeeper = 2 * 1024 * 1024
@@ -17,7 +17,7 @@ const isFullForZookeeper = ({ folder, freeKib }: NodeHost['disks'][number]): boo
 
 const gibibytes = (kib: number): string => `${(kib / 1024 / 1024).toFixed(1)} GB`
 
-/** Half of the limit is an error, or if ZooKeeper has less than 2 GB left. */
+/** Less than `limit` percent free is a warning. Less than half of that, or under 2 GB for ZooKeeper, is an error. */
 export function complainOfDisks({ disks }: NodeHost, limit: number): Complaint {
   if (disks.length === 0) return notMeasured('how full its disks are')
   const full = disks.filter(disk => disk.freeKib * 100 < disk.kib * limit || isFullForZookeeper(disk))
@@ -37,7 +37,9 @@ export function complainOfIam({ iamRanges }: NodeHost): Complaint {
 
 export const leastSystemd = 218
 
-/** The first release of each line that executes nothing in /tmp (dcos/dcos, DCOS-53077). All from 2.0 on don't. */
+/**
+ * The first release of each series that executes nothing in /tmp (dcos/dcos, DCOS-53077). No release from 2.0 on does.
+ */
 const noexecTmpSince: Readonly<Record<string, string>> = { '1.11': '1.11.11', '1.12': '1.12.4', '1.13': '1.13.1' }
 
 function supportsNoexecTmp(version: string): boolean {
@@ -45,7 +47,7 @@ function supportsNoexecTmp(version: string): boolean {
   return compareNames(version, noexecTmpSince[line] ?? '2.0') >= 0
 }
 
-/** `version`: the DC/OS that is to run there. */
+/** `version` is the DC/OS version that will run on the host. */
 export function missingRequirements(host: NodeHost, version = host.version): readonly string[] {
   const { hasIpset, systemd } = host
   const noexec = host.noexec.filter(folder => folder !== '/tmp' || !supportsNoexecTmp(version ?? '1.10'))

@@ -1,5 +1,5 @@
-// Whether a node's operating system, Docker and kernel fit a version of DC/OS.
-// Source: mesosphere/dcos-docs-site, version-policy, as it was for 1.13 to 2.1.
+// Checks that a node's operating system, Docker and kernel suit a version of DC/OS. Source: mesosphere/dcos-docs-site,
+// version-policy, as it was for 1.13 to 2.1.
 import { compareNames } from '../../plan/facts/ranks.ts'
 import { notes } from '../../plan/words.ts'
 import { missingRequirements } from './host-complaints.ts'
@@ -7,10 +7,10 @@ import type { NodeHost } from './node-host.ts'
 
 const isSince = (version: string, first: string): boolean => compareNames(version, first) >= 0
 
-/** Our own limit: the old packages stay beside the new ones. */
+/** Our own limit. An upgrade needs the space because the old packages stay beside the new ones. */
 const leastGb = 5
 
-/** What would make the upgrade of this node fail. */
+/** Returns the problems that would make the upgrade of this node fail. */
 export function obstaclesOn(
   host: NodeHost,
   wants: { readonly version: string; readonly ipv6: boolean; readonly room: boolean },
@@ -24,7 +24,10 @@ export function obstaclesOn(
   )
 }
 
-/** What may well work, but was not tested by the makers of DC/OS or is known for trouble. */
+/**
+ * Returns warnings about a setup that may work, but that the makers of DC/OS did not test or that is known to cause
+ * trouble.
+ */
 export function doubtsAbout({ os = 'an unknown Linux', docker, kernel = '' }: NodeHost, to: string): readonly string[] {
   const tested = [
     'centos',

@@ -2,13 +2,13 @@
 
 export const dcosPrograms = '/opt/mesosphere'
 
-/** Beside them, so that moving takes neither time nor space. */
+/** The old installation is moved here, beside the new one, so that the move takes neither time nor space. */
 export const keptIn = `${dcosPrograms}.old`
 
 /**
- * For root, with `rootFolderFunctions`, a `$folder` of its own, `$kept`, and the fields of `install-node` as variables.
- * What the installer refuses and overwrites: dcos/dcos gen/build_deploy/bash.py, gen/cloud-config.yaml.
- * The role files stay, so that the machine is recognized wherever this is cut off.
+ * Runs as root. Needs `rootFolderFunctions`, a private `$folder`, `$kept`, and the fields of `install-node` as
+ * variables. For what the installer refuses and overwrites, see dcos/dcos gen/build_deploy/bash.py and
+ * gen/cloud-config.yaml. The role files stay, so that the machine is still recognized if this is interrupted.
  */
 export const installCommands = `
 systemd=/etc/systemd/system

@@ -1,19 +1,21 @@
-// Leads a node out of a package installation that was cut off. Shell for root on that node; needs only EL7.
-// Source: dcos/dcos pkgpanda/__init__.py (Install.swap_active, Systemd). Its own recovery at boot starts no services,
-// and fails as soon as unit files or /opt/mesosphere/bin are moved away.
+// Shell code that recovers a node from an interrupted package installation. Runs as root and needs only EL7. Source:
+// dcos/dcos pkgpanda/__init__.py (Install.swap_active, Systemd). pkgpanda's own recovery at boot starts no services,
+// and fails once unit files or /opt/mesosphere/bin have been moved away.
 
-/** Harmless on a node whose services run. */
+/** Starts the DC/OS services. Harmless if they are already running. */
 export const startServices = 'systemctl daemon-reload && systemctl start --no-block dcos.target'
 
-/** For a node that no run is repairing. A reboot does not help: at best it finishes the installation, and starts nothing. */
+/**
+ * The hint for a node that no run is repairing. A reboot does not help: at best it finishes the installation, and
+ * starts nothing.
+ */
 export const finishAdvice =
   'see "An installation was interrupted" in runbooks/troubleshooting.md; if the upgrade that did it is only paused, continue it:  dcosctl run resume'
 
 /**
- * `isTorn`: an installation was cut off. `isUnmoved`: before it moved anything, so pkgpanda can begin again.
- *
- * `finishSwap` moves what is left to move. It looks at each name again, so that it may be cut off anywhere and run again.
- * Nothing is moved unless every name is there, in its old or its new place.
+ * Defines three shell functions. `isTorn` is true if an installation was interrupted. `isUnmoved` is true if it had
+ * moved nothing yet, so pkgpanda can start over. `finishSwap` makes the remaining moves. It rechecks each path, so it
+ * can be interrupted and run again, and it moves nothing unless every path exists in its old or new place.
  */
 export const swapFunctions = `
 dcos=/opt/mesosphere

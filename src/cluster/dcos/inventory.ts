@@ -1,4 +1,4 @@
-// What a node has of DC/OS: version, settings and data.
+// Lists a node's DC/OS version, settings and data.
 import { isIPv4 } from 'node:net'
 import { agentIdScript } from './agent-id.ts'
 import { keyStores, tlsFolder } from './exhibitor.ts'
@@ -6,13 +6,15 @@ import { masterFiles, versionFile } from './master-files.ts'
 import { readSaid, sayFunction } from './said.ts'
 import { zookeeperData } from './service-data.ts'
 
-/** What operators put there, and no installation brings. */
+/** Files that operators add by hand, and that no installation provides. */
 const ownFiles = [
   ...masterFiles.filter(path => /\/(pki|environment|telegraf\.d|mesos-slave-common)$/.test(path)),
   'etc/mesosphere/mesos',
 ].map(path => `/${path}`)
 
-/** The URL is that of the running configuration: no upgrade changes `setup-flags/repository-url`. */
+/**
+ * Reads the bootstrap URL from the running configuration, because upgrades don't update `setup-flags/repository-url`.
+ */
 export const inventoryScript = `${sayFunction}
 exec 2>/dev/null
 say commit "$(grep '"dcos-image-commit"' /${versionFile} | cut -d '"' -f 4)"
@@ -30,7 +32,7 @@ export function readInventory(output: string) {
   return {
     commit: value('commit'),
     bootstrapUrl: value('bootstrap'),
-    // resolv.conf knows no other port.
+    // resolv.conf supports only port 53, so resolvers on other ports are left out.
     resolvers: words('resolvers')
       .map(each => each.replace(/:53$/, ''))
       .filter(isIPv4),

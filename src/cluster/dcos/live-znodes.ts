@@ -46,11 +46,11 @@ const serviceOf = /^\/dcos-service-([^/]+)/
 export interface LiveWarning {
   readonly path: ByteString
   readonly whose: string
-  /** What to stop before the restore. */
+  /** The service that the operator should stop before the restore. */
   readonly first: string
 }
 
-/** Running services that write at, above or below this path. */
+/** Returns a warning for each running service that writes at, above or below this path. */
 export function liveAt(target: ByteString, below: Iterable<ByteString>): readonly LiveWarning[] {
   const found: LiveWarning[] = live
     .filter(({ top }) => isAtOrBelow(target, top) || isAtOrBelow(top, target))

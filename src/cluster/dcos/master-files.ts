@@ -22,5 +22,7 @@ export const masterFiles = [
   'var/lib/dcos/telegraf/telegraf.d',
 ] as const
 
-/** `open` or `enterprise`, from the text of the version file. Older releases don't say. */
+/**
+ * Returns `open` or `enterprise` from the text of the version file, or undefined for older releases, which don't say.
+ */
 export const variantIn = (text: string): string | undefined => /"dcos-variant": *"(\w+)"/.exec(text)?.[1]

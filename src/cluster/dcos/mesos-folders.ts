@@ -1,11 +1,12 @@
-// Where Mesos keeps its data on a node: config.yaml may say (mesos_master_work_dir, mesos_agent_work_dir).
+// Finds the Mesos work directory on a node. config.yaml can set it (mesos_master_work_dir, mesos_agent_work_dir).
 
-/** DC/OS' own (dcos/dcos gen/calc.py). */
+/** The defaults of DC/OS (dcos/dcos gen/calc.py). */
 export const usualMesosFolder = { master: '/var/lib/dcos/mesos/master', agent: '/var/lib/mesos/slave' } as const
 
 /**
- * `mesosFolder master|agent` prints it. The files are those of the units, in their order: the last one counts
- * (dcos/dcos packages/mesos/extra). An interrupted upgrade may have left only etc.old.
+ * Defines the shell function `mesosFolder master|agent`, which prints the work directory. It reads the units'
+ * environment files in order, and the last value wins (dcos/dcos packages/mesos/extra). An interrupted upgrade may have
+ * left only etc.old.
  */
 export const mesosFolderFunction = `
 mesosFolder() {

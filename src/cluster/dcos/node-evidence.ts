@@ -1,4 +1,4 @@
-// Looks on a node for what stops its services, by one quick script. Pure parser beside it.
+// A quick script and its parser that find out why a node's services don't run.
 import { fullDisksFunction } from './full-disks.ts'
 import { mesosFolderFunction } from './mesos-folders.ts'
 import { certificatesIn } from './node-host.ts'
@@ -16,7 +16,9 @@ const noAccess = 'Permission denied|Cannot write to (data|snap) directory'
 const portInUse = 'Address already in use|EADDRINUSE'
 const ofHost = `No space left on device|Read-only file system|Input/output error|${noAccess}|OutOfMemoryError|Time is not synchronized`
 
-/** Lines of a log that name a cause, the most telling first. Stack traces and what follows from a cause are left out. */
+/**
+ * Patterns for log lines that name a cause, the most informative first. Stack traces and follow-up errors are left out.
+ */
 const telling = [
   ofHost,
   damage,
@@ -24,14 +26,14 @@ const telling = [
   'FATAL|ERROR|Error|Exception|[Ff]ailed to',
 ]
 
-/** With a slash, which follows a link to another disk. */
+/** The trailing slashes make `find` follow a symlink to another disk. */
 const zookeeperFolders = `${zookeeperData.root}/snapshot/ ${zookeeperTransactions}/`
 
 const certificates = ['root', 'client'].map(name => `${dcosData}/exhibitor-tls-artifacts/${name}-cert.pem`)
 
 /**
- * Works with systemd 219 (EL7). Only reads, and reads logs only of services that don't listen.
- * Foreign files are those beside ZooKeeper's data, and dumps and archives beside other services' data.
+ * Read-only, and works with systemd 219 (EL7). Reads the logs only of services that don't listen on their port.
+ * "Foreign" files are stray files beside ZooKeeper's data, and dumps and archives beside other services' data.
  */
 export const nodeEvidenceScript = `
 ${sayFunction}
@@ -98,30 +100,30 @@ export interface FullDisk {
 
 export interface UnitEvidence {
   readonly service: WatchedService
-  /** `restarting`: it has ended or its start has failed, and systemd tries again. */
+  /** `restarting` means that the service exited or failed to start, and systemd is retrying. */
   readonly is: 'running' | 'frozen' | 'restarting' | 'stopped'
-  /** For how long it has been running, or stopped. */
+  /** The time since the service started or stopped. */
   readonly seconds: number | undefined
-  /** The line of its log that tells most, if it does not listen. */
+  /** The most informative line of the service's log, if it is not listening. */
   readonly log: string | undefined
-  /** A process of somebody else that listens on its port. */
+  /** Another process that is listening on the service's port. */
   readonly takenBy?: { readonly port: number; readonly pid: number; readonly name: string } | undefined
-  /** If some of its files don't belong to the user that it runs as. */
+  /** Set if some of the service's files don't belong to the user that it runs as. */
   readonly owners?: { readonly found: string; readonly wanted: string } | undefined
 }
 
 export interface NodeEvidence {
-  /** Its clock, in seconds since 1970. */
+  /** The node's clock, in seconds since the epoch. */
   readonly now: number | undefined
   readonly full: readonly FullDisk[]
   /** Free bytes in /root, if ZooKeeper's disk is full. */
   readonly room: number
   readonly units: readonly UnitEvidence[]
-  /** When the last one in each file ends, ISO 8601. */
+  /** The expiry time of the longest-lived certificate in each file, in ISO 8601. */
   readonly certificates: readonly { readonly path: string; readonly until: string }[]
 }
 
-/** What the node could not tell is left out. */
+/** Parses the script's output, and leaves out whatever the node could not report. */
 export function readNodeEvidence(output: string): NodeEvidence {
   const { said: lines, value } = readSaid(output)
   const namesBelow = (key: string) =>
@@ -150,7 +152,7 @@ export function readNodeEvidence(output: string): NodeEvidence {
 
 const positive = (text = ''): number | undefined => (/^\d{1,15}(\.\d+)?$/.test(text) && Number(text)) || undefined
 
-/** One that systemd has just started again, and that complains, is about to end again. */
+/** A service that systemd restarted less than this long ago and that logs errors is expected to exit again. */
 const minUptimeSeconds = 30
 
 function unitIn(service: WatchedService, value: (name: string) => string | undefined): UnitEvidence | undefined {
@@ -183,7 +185,7 @@ export const saysNoAccess = (log = ''): boolean => new RegExp(noAccess).test(log
 
 export const saysPortInUse = (log = ''): boolean => new RegExp(portInUse).test(log)
 
-/** Unlike other errors during a start, these don't pass by waiting. */
+/** Returns true for errors that, unlike other startup errors, won't go away by waiting. */
 export const saysLastingFault = (log = ''): boolean => new RegExp(`${ofHost}|${portInUse}`).test(log)
 
 export const saysDamaged = (log = ''): boolean => new RegExp(damage).test(log)

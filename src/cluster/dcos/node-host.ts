@@ -1,4 +1,4 @@
-// What a node's host is like, by one script: clock, memory, disks, journal, certificates. Pure parser beside it.
+// A script and its parser that collect facts about a node's host: clock, memory, disks, journal, certificates.
 import { X509Certificate } from 'node:crypto'
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import { findRunnerScript, resultOfCheck } from './check-runner.ts'
@@ -10,16 +10,16 @@ import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot
 import { zookeeperTransactions } from './service-data.ts'
 import { units } from './units.ts'
 
-/** ZooKeeper's digest of `super:secret`, the password of DC/OS Enterprise unless config.yaml has another. */
+/** ZooKeeper's digest of `super:secret`, the default password of DC/OS Enterprise. */
 const usualDigest = 'super:lK75jTNcA+U9vtVEw5vB51mj/w4='
 
 const watched: readonly string[] = [units.zookeeper, units.mesosMaster, units.marathon, units.metronome]
 
-/** What the journals are searched for (mesosphere/bun, checks/search_checks.yaml). */
+/** The texts to search the systemd journals for (mesosphere/bun, checks/search_checks.yaml). */
 const zookeeperSays = ['fsync-ing the write ahead log', 'Len error']
 const kernelSays = ['invoked oom-killer', ' blocked for more than ', 'SLUB: Unable to allocate memory on node -1']
 
-/** What an upgrade has to know: no journals are read, so it takes a second. */
+/** Collects only the facts that an upgrade needs. It reads no journals, so it takes a second. */
 export const hostBasicsScript = `
 ${sayFunction}
 ${brokenSwapScript}
@@ -36,12 +36,15 @@ ${findRunnerScript}
 say clock-check "$([ "$runner" = none ] || timeout 10 /opt/mesosphere/bin/dcos-shell "$runner" check node-poststart clock_sync 2>/dev/null)"
 `
 
-/** Of the line by which systemd logs that a unit has started (systemd sd-messages.h, SD_MESSAGE_UNIT_STARTED). */
+/**
+ * Matches the journal entry that systemd writes when a unit has started (systemd sd-messages.h,
+ * SD_MESSAGE_UNIT_STARTED).
+ */
 const unitStarted = 'MESSAGE_ID=39f53479d3a045ac8e11786248231fbf'
 
 /**
- * Works with systemd 219 (EL7). A journal is read from its end for 20 s at most. The certificates are public.
- * Arguments: addresses of the other masters.
+ * Collects all host facts. The arguments are the addresses of the other masters. Reads each journal backwards for at
+ * most 20 s, and prints only public certificates. Works with systemd 219 (EL7).
  */
 export const nodeHostScript = `${hostBasicsScript}
 # How often each of these texts (a|b) occurs in the last 24 hours, then how journalctl ended.
@@ -101,28 +104,28 @@ interface Disk {
   readonly folder: string
   readonly kib: number
   readonly freeKib: number
-  /** Where its file system is mounted. */
+  /** The mount point of the folder's file system. */
   readonly mount: string
 }
 
-/** Of one unit. */
+/** The start history of one systemd unit. */
 interface Starts {
-  /** Changes with each start; microseconds since the host booted. */
+  /** The time of the last start, in microseconds since the host booted. */
   readonly last: number
-  /** By systemd itself, since 235. */
+  /** The number of automatic restarts. systemd reports it since version 235. */
   readonly restarts: number | undefined
 }
 
-/** A field is undefined where the host could not tell. */
+/** Facts about a node's host. A field is undefined if the host could not report it. */
 export interface NodeHost {
   readonly brokenSwap: string | undefined
   readonly reboots: readonly ScheduledReboot[]
-  /** Of DC/OS. */
+  /** The installed DC/OS version. */
   readonly version: string | undefined
   readonly systemd: number | undefined
-  /** By the kernel and by DC/OS' own check, which also looks how far it is off. */
+  /** The clock's sync status, from the kernel and from DC/OS' own check, which also measures the offset. */
   readonly clock: { readonly isInSync: boolean; readonly says: string } | undefined
-  /** As in os-release: `centos`. */
+  /** The `ID` from os-release, such as `centos`. */
   readonly os: string | undefined
   readonly memoryKib: number | undefined
   /** Memory of ZooKeeper and Mesos that is in swap space. */
@@ -133,41 +136,41 @@ export interface NodeHost {
   readonly hasIpset: boolean
   readonly kernel: string | undefined
   readonly hasIpv6: boolean | undefined
-  /** Off in the kernel, though config.yaml has it on. */
+  /** True if IPv6 is off in the kernel but on in config.yaml. */
   readonly lacksIpv6: boolean | undefined
-  /** How often the Mesos master started in the last 10 minutes. */
+  /** The number of Mesos master starts in the last 10 minutes. */
   readonly mesosStarts: number | undefined
-  /** What the journals of ZooKeeper and of the kernel complained about in the last 24 hours. */
+  /** This field and the next four count warnings in the ZooKeeper and kernel journals in the last 24 hours. */
   readonly slowSyncs: number | undefined
   readonly tooLarge: number | undefined
   readonly outOfMemory: number | undefined
   readonly blocked: number | undefined
   readonly kernelMemory: number | undefined
-  /** Of the cluster's own certificate authority, which only DC/OS Enterprise has. */
+  /** The certificates of the cluster's own certificate authority, which only DC/OS Enterprise has. */
   readonly authorities: readonly { readonly subject: string; readonly until: Date }[]
   /** Security mode of DC/OS Enterprise; undefined on open DC/OS. */
   readonly mode: string | undefined
-  /** Undefined where ZooKeeper does not run. */
+  /** True if ZooKeeper uses the default superuser password; undefined if ZooKeeper is not running. */
   readonly hasUsualPassword: boolean | undefined
   /** Programs that install updates by themselves. */
   readonly updates: readonly string[]
-  /** Services that DC/OS wants to be off. */
+  /** Running services that DC/OS requires to be off. */
   readonly unwanted: readonly string[]
-  /** Its version; undefined where there is none. */
+  /** The Docker version, or undefined if Docker is not installed. */
   readonly docker: string | undefined
-  /** Whether its package manager keeps that version; undefined where Docker comes with the operating system. */
+  /** True if the package manager pins the Docker version; undefined if Docker comes with the operating system. */
   readonly isDockerHeld: boolean | undefined
   readonly dockerAnswers: boolean | undefined
   /** Folders with secrets that every user of the host can read. */
   readonly readable: readonly string[]
-  /** Ranges of the IAM database that lack copies; undefined where there is no such database. */
+  /** The number of ranges of the IAM database that lack replicas; undefined if there is no such database. */
   readonly iamRanges: number | 'silent' | undefined
-  /** Milliseconds to the other masters and back, by address. */
+  /** The round-trip time to each other master in milliseconds, by address. */
   readonly trips: Readonly<Record<string, number>>
   readonly starts: Readonly<Record<string, Starts>>
 }
 
-/** Reads the script's answer. */
+/** Parses the output of the host facts scripts. */
 export function readNodeHost(output: string): NodeHost {
   const answer = readSaid(output)
   const { said, all, value, words } = answer
@@ -219,13 +222,13 @@ export function readNodeHost(output: string): NodeHost {
   }
 }
 
-/** DC/OS' own check knows more than the kernel: it also fails at more than 100 ms. */
+/** Prefers DC/OS' own check to the kernel's flag, because the check also fails at an offset over 100 ms. */
 function clockOf(isSynchronized: boolean | undefined, check: ReturnType<typeof resultOfCheck>): NodeHost['clock'] {
   const isInSync = check?.passed ?? isSynchronized
   return isInSync === undefined ? undefined : { isInSync, says: check?.says || (isInSync ? 'in sync' : 'not in sync') }
 }
 
-/** `3 0 ended 0`. What was found counts; that nothing was found, only if the journal was read to its end. */
+/** Parses counts like `3 0 ended 0`. A count of zero is trusted only if the journal was read to its end. */
 function countsIn(text = ''): readonly (number | undefined)[] {
   const [, counts, exit] = /^((?:\d+ )+)ended (\d+)$/.exec(text) ?? []
   return (counts ?? '')
@@ -244,7 +247,7 @@ function startsIn(unit: string, value: string): readonly (readonly [string, Star
   return last ? [[unit, { last, restarts }]] : []
 }
 
-/** Line breaks of the file have become spaces; what is no certificate is left out. */
+/** Parses a PEM bundle whose line breaks have become spaces. Skips anything that is not a valid certificate. */
 export function certificatesIn(bundle: string): NodeHost['authorities'] {
   return [...bundle.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g)].flatMap(([, body]) => {
     try {

@@ -1,4 +1,4 @@
-// Asks a node for its version, role, identity and units, with one script.
+// One script that reads a node's version, role, identity and units, and its parser.
 import { isIPv4 } from 'node:net'
 import { z } from 'zod'
 import { addressesCommand } from '../../base/addresses-command.ts'
@@ -13,16 +13,22 @@ import { parseScheduledReboots, scheduledRebootScript } from './scheduled-reboot
 import { units } from './units.ts'
 import { activePackagesScript } from './upgrade-script.ts'
 
-/** dcos/dcos pkgpanda: a package swap that was cut off leaves one of these. For scripts with a `say`. */
+/** Detects the traces that an interrupted package swap leaves (dcos/dcos pkgpanda). Needs the shell function `say`. */
 export const brokenSwapScript = `[ -e /opt/mesosphere/install_progress ] && say swap install_progress
 [ -e /opt/mesosphere/active ] || say swap 'active is missing'`
 
 export const detectIpFile = '/opt/mesosphere/bin/detect_ip'
 
-/** It is the operator's script, and often asks a metadata service. Below the limit of a login's script. */
+/**
+ * detect_ip is the operator's script and often queries a metadata service. This limit is below the login script's
+ * timeout.
+ */
 export const detectIpTimeoutSeconds = 20
 
-/** Many guides take the last word of `ip route get`, which is `0` since iproute2 appends "uid 0". */
+/**
+ * Describes bad output of detect_ip. Many guides take the last word of `ip route get`, which is `0` since iproute2
+ * appends "uid 0".
+ */
 export const sayNoAddress = (printed: string | undefined): string =>
   printed === undefined ? 'nothing' : `${JSON.stringify(printed.slice(0, 60))}, not an IPv4 address`
 
@@ -59,16 +65,16 @@ export interface NodeStatus {
   readonly roles: readonly string[]
   readonly clusterId: string | undefined
   readonly version: string | undefined
-  /** SHA-256 of the ids of its active packages. */
+  /** The SHA-256 of the ids of the node's active packages. */
   readonly packages: string | undefined
   /** The trace of an interrupted package swap by pkgpanda, if there is one. */
   readonly brokenSwap: string | undefined
   readonly activeUnits: readonly string[]
-  /** No Mesos runs there, and systemd does not try to start it. */
+  /** True if Mesos is not running on the node and systemd is not trying to start it. */
   readonly isStopped: boolean
-  /** Told here, so that `check` needs no second script on healthy agents. */
+  /** Reported here, so that `check` needs no second script on healthy agents. */
   readonly hasFullDisk?: true
-  /** Its last step has no result: it still runs, or was cut off. Only root can tell. */
+  /** Set if the node's last step has no result: it is still running or was interrupted. Only root can see this. */
   readonly hasOpenStep?: true
   readonly reboots?: readonly ScheduledReboot[]
 }
@@ -100,13 +106,15 @@ export function readNode(output: string): NodeStatus {
   }
 }
 
-/** DC/OS runs detect_ip when its services start, so nothing may be restarted on such a node. */
+/**
+ * Describes a detect_ip that hangs. DC/OS runs it when its services start, so nothing may be restarted on such a node.
+ */
 export const describeHangingDetectIp = (node: string): Ending => ({
   what: `${detectIpFile} on ${node} did not end within ${detectIpTimeoutSeconds} s`,
   next: [`log in to ${node} and see what it waits for:  sh -x ${detectIpFile}`],
 })
 
-/** The version in a dcos-version.json; undefined for anything else. */
+/** Returns the version from the text of dcos-version.json, or undefined if the text is not valid. */
 export function readVersion(text: string | undefined): string | undefined {
   if (text === undefined) return undefined
   try {
@@ -121,13 +129,13 @@ export interface ExpectedNode {
   readonly address: string
   readonly role: 'master' | 'agent'
   readonly clusterId: string
-  /** Role and cluster id may be missing, but not be others. */
+  /** True if the role and cluster id may be missing. They must still match if present. */
   readonly mayBeEmpty?: boolean
 }
 
 /**
- * Empty if this is the expected machine. After an interrupted upgrade detect_ip is missing, and the
- * node's own addresses count. An agent may lack a cluster id, but never have another one.
+ * Returns how the machine differs from the expected node, if at all. If an interrupted upgrade removed detect_ip, the
+ * node's own addresses are used. An agent may lack a cluster id, but must not have a different one.
  */
 export function identityProblems(node: NodeStatus, meant: ExpectedNode): readonly string[] {
   const wrong: string[] = []

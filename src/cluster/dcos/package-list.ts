@@ -12,8 +12,9 @@ function readSetupFlag(script: string, name: string): string | undefined {
 }
 
 /**
- * Returns the SHA-256 of their ids, as in `NodeStatus`. `url` is that of the script.
- * @throws Failed if the script names no list, or the list can't be read; what `download` throws
+ * Returns the SHA-256 of the ids of the packages that the script installs, comparable to `NodeStatus.packages`. `url`
+ * is the script's URL.
+ * @throws OperationError if the script names no list or the list can't be read; also any error from `download`
  */
 export async function readInstalledPackages(
   script: string,
@@ -25,7 +26,8 @@ export async function readInstalledPackages(
   if (inline !== undefined) return hashList(inline, `the list in ${url}`)
   const id = readSetupFlag(script, 'cluster-package-list')
   if (!id || !/^\w{1,128}$/.test(id)) throw new Failed(`${url} names no package list`)
-  // Where the node will look (pkgpanda/actions.py). A file: URL can't be seen from elsewhere.
+  // Use the repository that the node will use (pkgpanda/actions.py), unless it is a file: URL, which only the node can
+  // read.
   const repository = webUrl.safeParse(readSetupFlag(script, 'repository-url')).data ?? url.replace(/\/[^/]*$/, '')
   const listUrl = `${repository}/package_lists/${id}.package_list.json`
   return hashList(await download(listUrl), listUrl)

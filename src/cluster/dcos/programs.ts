@@ -1,13 +1,14 @@
-// Where DC/OS has the programs that we run on its nodes, and how we limit their time.
+// Paths of the DC/OS programs that we run on nodes, and a shell function that limits their run time.
 
 const shell = '/opt/mesosphere/bin/dcos-shell'
 
-/** The exit code of `runLimited` when the time is up, as of timeout(1). */
+/** The exit code of `runLimited` on a timeout, the same as that of timeout(1). */
 export const timedOutExit = 124
 
 /**
- * `runLimited SECONDS PROGRAM…`. These programs have no time limit, and work in child processes. timeout
- * puts all of them into one process group, but no longer waits for that once its own child has ended.
+ * Defines the shell function `runLimited SECONDS PROGRAM…`, for programs that have no timeout and start child
+ * processes. timeout(1) puts them all into one process group, but stops waiting once its own child has exited, so the
+ * group is killed afterwards.
  */
 export const runLimitedFunctions = `
 limited=''
@@ -24,30 +25,32 @@ runLimited() {
 }
 `
 
-/** dcos/dcos packages/cockroach/extra/iam-database-backup.py: dump on stdout, log on stderr. */
+/** Writes the dump to stdout and its log to stderr (dcos/dcos packages/cockroach/extra/iam-database-backup.py). */
 export const backUpIam = `${shell} iam-database-backup`
 
-/** dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py: takes the name of a new file. */
+/** Takes the name of a new file as its argument (dcos/dcos packages/etcd/extra/etcdctl/dcos_etcdctl.py). */
 export const backUpEtcd = `${shell} dcos-etcdctl backup`
 
-/** `backUpEtcd` connects to this name, which dcos-net serves, and waits for ever if it can't. */
+/** `etcdBackupCommand` connects to this name, which dcos-net serves, and hangs forever if it can't. */
 export const etcdHostName = 'master.dcos.thisdcos.directory'
 
 /** Exits with 2 if the name does not resolve. */
 export const resolveEtcdHost = `${shell} getent ahosts ${etcdHostName}`
 
-/** Fails unless this master's etcd is healthy, and prints its members as JSON. Before DC/OS 2.1: `none`. */
+/** Prints etcd's members as JSON, and fails unless this master's etcd is healthy. Prints `none` before DC/OS 2.1. */
 export const diagnoseEtcdScript = `[ -e /opt/mesosphere/bin/dcos-etcdctl ] || exec echo none
 ${runLimitedFunctions}
 runLimited 50 ${shell} dcos-etcdctl diagnostic 2>&1 && exit
 [ "$code" -ne ${timedOutExit} ] || echo 'dcos-etcdctl did not answer within 50 s'
 exit "$code"`
 
-/** dcos/dcos packages/exhibitor. */
+/** The folder in which DC/OS installs ZooKeeper (dcos/dcos packages/exhibitor). */
 export const zookeeperHome = '/opt/mesosphere/active/exhibitor/usr/zookeeper'
 
-/** dcos/dcos packages/java. */
+/** The Java runtime that ships with DC/OS (dcos/dcos packages/java). */
 export const java = '/opt/mesosphere/active/java/usr/java/bin/java'
 
-/** In genconf/bin of the bootstrap host, on DC/OS Enterprise (dcos/dcos gen/exhibitor_tls_bootstrap.py). */
+/**
+ * The CA program in genconf/bin on the bootstrap host of DC/OS Enterprise (dcos/dcos gen/exhibitor_tls_bootstrap.py).
+ */
 export const bootstrapAuthority = 'dcos-bootstrap-ca'

@@ -1,12 +1,15 @@
-// What a script says about its node: `name=value`, a line each.
+// Prints and parses the `name=value` lines that scripts on nodes report.
 
-/** For such scripts: `say NAME TEXT`, which may have several lines. One line starts no process. */
+/**
+ * Defines the shell function `say NAME TEXT`, which prints `NAME=TEXT` on one line. It starts a process only if TEXT
+ * has several lines.
+ */
 export const sayFunction = `say() {
   case $2 in *[[:cntrl:]]*) set -- "$1" "$(printf '%s' "$2" | tr '\\n' ' ')" ;; esac
   printf '%s=%s\\n' "$1" "$2"
 }`
 
-/** Ignores other lines. */
+/** Parses the `name=value` lines of a script's output, and ignores other lines. */
 export function readSaid(output: string) {
   const said = output.split('\n').flatMap(line => {
     const at = line.indexOf('=')

@@ -1,11 +1,11 @@
-// Finds a reboot or shutdown that a host has scheduled. Without one, the script starts no program.
+// Detects a scheduled reboot or shutdown of a host. If there is none, the script starts no other program.
 import type { ScheduledReboot } from '../../plan/facts/scheduled-reboot.ts'
 import type { readSaid } from './said.ts'
 
 /**
- * For scripts with a `say`. systemd keeps its file until the shutdown is cancelled (219: shutdownd.c,
- * 252: logind-dbus.c). update_engine leaves its marker once an update is installed
- * (update_attempter.cc); locksmithd then reboots, and exits at its start if it is switched off.
+ * Needs the shell function `say`. systemd keeps its file until the shutdown is cancelled (219: shutdownd.c, 252:
+ * logind-dbus.c). update_engine leaves its marker once an update is installed (update_attempter.cc). locksmithd then
+ * reboots the host, unless it is switched off, in which case it exits at startup.
  */
 export const scheduledRebootScript = `if [ -r /run/systemd/shutdown/scheduled ]; then
   while IFS== read -r field text; do
@@ -16,7 +16,10 @@ if [ -e /run/update_engine_autoupdate_completed ] && systemctl is-active locksmi
   say locksmithd pending
 fi`
 
-/** 219 marks `shutdown -k`, which only warns. 252 does not, so there it counts like a real one. */
+/**
+ * systemd 219 flags `shutdown -k`, which only warns, as a dry run. systemd 252 does not, so there it counts as a real
+ * shutdown.
+ */
 export function parseScheduledReboots({ value }: ReturnType<typeof readSaid>): readonly ScheduledReboot[] {
   const microseconds = value('shutdown USEC') ?? ''
   const isScheduled = /^\d{1,17}$/.test(microseconds) && value('shutdown DRY_RUN') !== '1'

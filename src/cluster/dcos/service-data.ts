@@ -1,15 +1,18 @@
-// Where ZooKeeper and the Mesos masters keep their data, and which units run them.
+// The data folders and systemd units of ZooKeeper and the Mesos masters.
 import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
 import { usualMesosFolder } from './mesos-folders.ts'
 import { units } from './units.ts'
 
-/** Often a disk of its own. */
+/** The data folder of DC/OS, often on a separate disk. */
 export const dcosData = '/var/lib/dcos'
 
-/** dcos/dcos packages/exhibitor/extra/start_exhibitor.py: `snapshot/` and `transactions/`. */
+/**
+ * ZooKeeper's unit and data folder, which holds `snapshot/` and `transactions/` (dcos/dcos
+ * packages/exhibitor/extra/start_exhibitor.py).
+ */
 export const zookeeperData = { unit: `${units.zookeeper}.service`, root: `${dcosData}/exhibitor/zookeeper` } as const
 
-/** Its log of changes: without room here, ZooKeeper stops. Operators may mount a disk of its own here. */
+/** The folder of the transaction log. ZooKeeper stops if it is full. Operators may mount a separate disk here. */
 export const zookeeperTransactions = `${zookeeperData.root}/transactions`
 
 export const zookeeperOfMaster: ZookeeperServer = {
@@ -23,5 +26,5 @@ export const zookeeperOfMaster: ZookeeperServer = {
 /** The id of this ZooKeeper server (soabase/exhibitor StandardProcessOperations.java). */
 export const zookeeperIdFile = `${zookeeperData.root}/snapshot/myid`
 
-/** Where it usually is: ask `mesosDataOn` where it is on a node. */
+/** The default location. Use `findMesosMasterData` to find the real one on a node. */
 export const mesosMasterData = { unit: `${units.mesosMaster}.service`, root: usualMesosFolder.master } as const

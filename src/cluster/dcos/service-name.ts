@@ -1,15 +1,21 @@
-// Where a service that was built with the DC/OS SDK keeps its state, and how it names its role. Pure.
-// Source: mesosphere/dcos-commons, CuratorUtils.getServiceRootPath and SchedulerUtils.
+// Maps the name of a DC/OS SDK service to its znode and its Mesos role. Pure. Source: mesosphere/dcos-commons,
+// CuratorUtils.getServiceRootPath and SchedulerUtils.
 
-/** `/data/kafka` and `data/kafka` → `data__kafka`: one name, however a person, Mesos or ZooKeeper writes it. */
+/**
+ * Returns one spelling for the forms that people, Mesos and ZooKeeper use: `/data/kafka` and `data/kafka` become
+ * `data__kafka`.
+ */
 export const serviceKey = (name: string): string => name.replace(/^\/+/, '').replaceAll('/', '__')
 
-/** What comes before the key in the name of its znode. */
+/** A service's znode is this prefix followed by its normalized name. */
 export const serviceTop = '/dcos-service-'
 
 const roleEnd = '-role'
 
-/** `data__kafka-role` and `slave_public/data__kafka-role` → `data__kafka`; undefined for roles of other kinds. */
+/**
+ * Returns `data__kafka` for `data__kafka-role` or `slave_public/data__kafka-role`, and undefined for other kinds of
+ * roles.
+ */
 export function serviceOfRole(role: string): string | undefined {
   const last = role.slice(role.lastIndexOf('/') + 1)
   return last.endsWith(roleEnd) && last !== roleEnd ? last.slice(0, -roleEnd.length) : undefined

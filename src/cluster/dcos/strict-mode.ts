@@ -1,4 +1,4 @@
-// The strict security mode of DC/OS Enterprise: there, Mesos and Marathon want TLS and a token.
+// Detects the strict security mode of DC/OS Enterprise, in which Mesos and Marathon require TLS and a token.
 
 /** Exits with 0 in strict mode. Open DC/OS has no such file (dcos/dcos packages/bootstrap). */
 export const isStrictScript = `grep -qs '"security" *: *"strict"' /opt/mesosphere/etc/bootstrap-config.json`

@@ -1,6 +1,6 @@
-// Names of DC/OS' systemd units (dcos/dcos packages), and what to type when one fails.
+// The names of DC/OS' systemd units (dcos/dcos packages), and commands to suggest when one fails.
 
-/** Operators may leave it out. */
+/** The prefix of all DC/OS units. Operators may omit it when they name a unit. */
 export const unitPrefix = 'dcos-'
 
 export const units = {
@@ -18,19 +18,24 @@ export const units = {
 
 type Unit = keyof typeof units
 
-/** The command that shows why a unit does not run, for somebody logged in to its node. */
+/** Returns the command that shows a unit's log, for someone logged in to the node. */
 export const logOf = (unit: Unit): string => `journalctl -u ${units[unit]}`
 
-/** The same for somebody who is not: of these nodes, or of all masters. */
+/** Returns the dcosctl command that shows a unit's log on these nodes, or on all masters. */
 export const logsOf = (unit: Unit, ...nodes: readonly string[]): string =>
   `dcosctl node logs ${nodes.join(' ') || '--masters'} --unit ${units[unit]}`
 
-/** Shows the reason first: a restart often helps, and would push it out of sight. */
+/**
+ * The suggested command prints the log first, because a restart often helps but would bury the cause in new log lines.
+ */
 export const restartOn = (node: string, unit: Unit): string =>
   `see why ${units[unit]} is down on ${node}, and restart it:  ${asRootOn([node], `'${logOf(unit)} -n 20; systemctl restart --no-block ${units[unit]}'`)}`
 
 export const whyNoMarathon = `see why Marathon does not start:  ${logsOf('marathon')}`
 
-/** What to type on the control host. Words from outside must be quoted in `command`. */
+/**
+ * Returns the dcosctl command that runs `command` as root on these nodes. The caller must quote untrusted words in
+ * `command`.
+ */
 export const asRootOn = (nodes: readonly string[], command: string): string =>
   `dcosctl node exec ${nodes.join(' ')} --sudo -- ${command}`

@@ -1,13 +1,14 @@
 // Finds packages and sandboxes that nothing uses any more. Shell functions for `disk/deletable.ts`.
 
-/** Where a folder goes before it is deleted: half a package would look like a whole one to pkgpanda. */
+/**
+ * A folder is moved here before it is deleted, because pkgpanda would take a half-deleted package for a complete one.
+ */
 export const binName = '.dcosctl-deleted'
 
 /**
- * `mentioned PATTERN`: parts of paths that processes name, work in, hold open or have mounted. Fails
- * if it can't tell: on a full disk anything may fail, and then everything counts as used.
- *
- * A task may start more processes than fit into one command, and name paths without a line end.
+ * Defines the shell function `mentioned PATTERN`, which prints the matching parts of paths that processes name, work
+ * in, hold open or have mounted. It fails if it can't be sure, as on a full disk, and then everything counts as in use.
+ * It copes with more processes than fit on one command line, and with paths that lack a line end.
  */
 export const mentionedPaths = `
 everyProcess() {
@@ -26,9 +27,9 @@ leftInBin() { [ ! -d "$1/${binName}" ] || printf 'left\\t../${binName}\\n'; }
 `
 
 /**
- * In use are the active packages, those that pkgpanda can go back or forward to (dcos/dcos
- * pkgpanda/__init__.py: active.old, active.new), and those of running processes: tasks outlive an
- * upgrade, and with them the programs of their executors. During a swap nobody can tell.
+ * Lists unused packages. A package is in use if it is active, if pkgpanda can roll back or forward to it (dcos/dcos
+ * pkgpanda/__init__.py: active.old, active.new), or if a process uses it: tasks and their executors outlive an upgrade.
+ * During a package swap no package is listed.
  */
 export const unusedPackages = `
 packages() {
@@ -45,10 +46,9 @@ packages() {
 `
 
 /**
- * A sandbox is in use while a process uses it, or while the agent expects its executor back
- * (apache/mesos slave/paths.hpp: executor.sentinel marks its end). Older than Mesos' own limit are
- * those that its clean-up has missed; DC/OS sets 2 days, and Mesos without a setting keeps them for
- * a week.
+ * Lists unused sandboxes. A sandbox is in use while a process uses it, or while the agent expects its executor back
+ * (apache/mesos slave/paths.hpp: executor.sentinel marks its end). Only those that Mesos' own clean-up has missed are
+ * listed: DC/OS sets its delay to 2 days, and the Mesos default is a week.
  */
 export const unusedSandboxes = `
 sandboxes_after() {

@@ -1,7 +1,7 @@
 // Knows which in-place upgrades are documented, and which releases to avoid.
 // Source: mesosphere/dcos-docs-site, upgrading pages and release notes of 1.10 to 2.2.
 
-/** From (minor, first and last patch) to versions in the same form. */
+/** Pairs of a source version range and its target ranges. `1.10.1-5` means 1.10.1 to 1.10.5. */
 const paths: readonly (readonly [from: string, to: readonly string[]])[] = [
   ['1.10.1-5', ['1.11.6']],
   ['1.10.6', ['1.11.5-7', '1.12.0']],
@@ -39,7 +39,7 @@ const badReleases: { readonly [version: string]: string } = {
 export type PathVerdict =
   | { readonly path: 'documented' }
   | { readonly path: 'undocumented'; readonly why: string }
-  /** No reason makes this acceptable. */
+  /** The operator can't override this verdict. */
   | { readonly path: 'refused'; readonly why: string }
 
 export function upgradePath(from: string, to: string): PathVerdict {
@@ -49,13 +49,16 @@ export function upgradePath(from: string, to: string): PathVerdict {
   if (bad) return { path: 'refused', why: `DC/OS ${to} must not be installed: ${bad}` }
   const order = a.major - b.major || a.minor - b.minor || a.patch - b.patch
   if (order > 0) return { path: 'refused', why: `${from} to ${to} is a downgrade, which DC/OS does not support` }
-  // A patch may skip releases: 1.13.8 and 2.0.3 must be skipped.
+  // Any patch upgrade is allowed, even one that skips releases: 1.13.8 and 2.0.3 must be skipped.
   if (a.major === b.major && a.minor === b.minor) return { path: 'documented' }
   const documented = paths.some(([source, targets]) => within(a, source) && targets.some(target => within(b, target)))
   return documented ? { path: 'documented' } : { path: 'undocumented', why: 'the DC/OS documentation does not list it' }
 }
 
-/** The releases in between by which documented upgrades lead there, as few and as new as possible; empty if there is no such way. */
+/**
+ * Returns the intermediate releases on a documented upgrade path, as few and as new as possible. The list is empty if
+ * there is no such path.
+ */
 export function releasesBetween(from: string, to: string): readonly string[] {
   const seen = new Set([from])
   let ways: readonly (readonly string[])[] = [[]]
@@ -84,7 +87,7 @@ function parse(text: string): Version | undefined {
   return match ? { major: Number(match[1]), minor: Number(match[2]), patch: Number(match[3]) } : undefined
 }
 
-/** `1.10.1-5`: patches 1 to 5 of 1.10. */
+/** Returns true if the version is in a range such as `1.10.1-5`, which means patches 1 to 5 of 1.10. */
 function within(version: Version, range: string): boolean {
   const match = /^(\d+)\.(\d+)\.(\d+)(?:-(\d+))?$/.exec(range)
   if (!match) return false

@@ -8,21 +8,24 @@ export interface ScriptVersions {
   readonly to: string
 }
 
-/** Undefined if this is not a node upgrade script. */
+/** Returns the versions that the script upgrades from and to, or undefined if it is not a node upgrade script. */
 export function versionsOfScript(text: string): ScriptVersions | undefined {
   const match = /Expecting to upgrade DC\/OS from (\S+) to (\S+?)\.(?=["'\s]|$)/m.exec(text)
   const [, from, to] = match ?? []
   return from && to ? { from, to } : undefined
 }
 
-/** In the order of `activePackagesScript`; undefined if the script names none. */
+/**
+ * Returns the hash of the packages that the script activates, comparable to the output of `activePackagesScript`, or
+ * undefined if it names none.
+ */
 export function packagesOfScript(text: string): string | undefined {
   const [, words] = /^pkgpanda activate (.+)$/m.exec(text) ?? []
   const ids = words?.split(/\s+/).filter(word => /^[\w.+-]+--[\w.+-]+$/.test(word)) ?? []
   return ids.length > 0 ? hashPackageIds(ids) : undefined
 }
 
-/** Prints the SHA-256 of the ids of the active packages, one in a line (dcos/dcos pkgpanda). */
+/** Prints the SHA-256 of the active package ids, sorted and one per line (dcos/dcos pkgpanda). */
 export const activePackagesScript =
   "readlink /opt/mesosphere/active/* 2>/dev/null | sed 's,.*/,,' | LC_ALL=C sort | sha256sum | cut -d ' ' -f 1"
 
@@ -46,15 +49,15 @@ interface Runs {
 
 const fetchTimeoutMs = 60_000
 
-/** Fetched by a node, since a workstation often can't reach the bootstrap server. */
+/** Downloads the script on a node, since a workstation often can't reach the bootstrap server. */
 export const fetchScript = (host: Runs, url: string): Promise<string> =>
   fetchThrough(host, 'curl -fsSL --max-time 50 "$1"', url)
 
-/** SHA-256 (hex) of what a node downloads from this address. */
+/** Returns the SHA-256 (hex) of the file that a node downloads from this URL. */
 export async function fetchScriptDigest(host: Runs, url: string): Promise<string> {
   const said = await fetchThrough(
     host,
-    // 1 GB of memory, whatever a server sends.
+    // Limit memory to 1 GB, however much the server sends.
     'ulimit -v 1000000; script=$(curl -fsSL --max-time 50 "$1" | base64 -w0) && [ -n "$script" ] && printf %s "$script" | base64 -d | sha256sum',
     url,
   )
@@ -76,5 +79,5 @@ async function fetchThrough(host: Runs, script: string, url: string): Promise<st
 /** DC/OS docs 1.10 to 2.2, in-place upgrade of agents: Docker must not load DC/OS' libltdl. */
 export const beforeAgentUpgrade = 'rm -f /opt/mesosphere/lib/libltdl.so.7\n'
 
-/** Where pkgpanda unpacks packages, a folder for each id. */
+/** The folder in which pkgpanda unpacks packages, one subfolder per id. */
 export const packagesFolder = '/opt/mesosphere/packages'

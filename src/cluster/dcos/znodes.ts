@@ -1,10 +1,10 @@
 // Knows the top-level znodes of a DC/OS cluster.
 
 /**
- * Those of ZooKeeper, DC/OS and dcosctl (dcos/dcos packages exhibitor, mesos, marathon, cosmos,
- * cockroach, etcd). SDK services use /dcos-service-<name>.
+ * Matches the znodes of ZooKeeper, DC/OS and dcosctl (dcos/dcos packages exhibitor, mesos, marathon, cosmos, cockroach,
+ * etcd). SDK services use /dcos-service-<name>.
  */
 const known = /^\/(zookeeper|mesos|marathon|metronome|cosmos|cluster-id|dcos|cockroach|etcd|dcosctl|dcos-service-.+)$/
 
-/** Whether a top-level znode belongs to the cluster itself. */
+/** Returns true if a top-level znode belongs to the cluster itself. */
 export const isOfCluster = (path: string): boolean => known.test(path)

@@ -9,18 +9,20 @@ import { leadingMesos, nameOfAgent, readAgents } from './mesos-leader.ts'
 import type { AgentHost } from './unreachable-agents.ts'
 
 export type AgentFate =
-  /** Its host has a new id on its disk, so this one will never register again. */
+  /** The agent's host has a new id on its disk, so the old id will never register again. */
   | { readonly is: 'replaced' }
   | { readonly is: 'marked-gone' }
   | { readonly is: 'unknown-to-mesos' }
   | { readonly is: 'alive'; readonly why: string }
   | { readonly is: 'unclear'; readonly why: string }
 
-/** @param host null if unknown: then all inactive agents of the cluster file are asked */
+/**
+ * @param host the agent's host, or null if unknown, in which case all inactive agents in the cluster file are checked
+ */
 export async function agentFate(world: World, id: string, host: AgentHost | null): Promise<AgentFate> {
   const { agents, unreachable, gone } = await registryOf(await leadingMesos(world))
   const registered = agents.find(agent => agent.id === id)
-  // Mesos keeps an agent that has lost its connection for minutes, and for ten more after each change of leader.
+  // Mesos keeps a disconnected agent registered for minutes, and for ten more after each change of leader.
   const isDisconnected =
     registered && (await readAgents(world)).agents.some(agent => agent.id === id && agent.standing === 'not active')
   if (registered && !isDisconnected) return { is: 'alive', why: `it is registered (${registered.hostname})` }
@@ -45,7 +47,7 @@ async function inactiveHosts(world: World): Promise<readonly AgentHost[]> {
     .map(address => ({ address, node: nameOfAgent(world, { address, id: address }) }))
 }
 
-/** Empty if there is none. */
+/** Returns the agent id on the host's disk (empty if there is none), or why it can't be read. */
 async function idOnDisk(world: World, { node, address }: AgentHost) {
   try {
     world.addAgents([{ name: node, address }])

@@ -10,7 +10,7 @@ import { decrypterFor } from '../config/identity-file.ts'
 import { largestAnswer, type World } from '../context/world.ts'
 import { catalogOf } from './newest-backup.ts'
 
-/** Addresses by id. */
+/** Host addresses by agent id. */
 type Hosts = ReadonlyMap<string, string>
 
 const agentList = z.array(z.object({ address: z.string(), id: z.string() }))
@@ -19,7 +19,7 @@ const plannedAgents = z.object({
   baseline: z.object({ agents: agentList, otherAgents: agentList.default([]) }),
 })
 
-/** From upgrades, restarts and drains that ran on this workstation. */
+/** Returns agent addresses by id, from the journals of upgrades, restarts and drains that ran on this workstation. */
 export async function hostsInJournals({ file }: World): Promise<Hosts> {
   const runs = await listRuns(runsFolder(process.env, file.cluster.name))
   const parts = runs.flatMap(run => ('state' in run ? run.state.plan.stages.flatMap(stage => stage.parts) : []))
@@ -32,7 +32,8 @@ export async function hostsInJournals({ file }: World): Promise<Hosts> {
 }
 
 /**
- * From the newest signed backup before each agent was lost. Unsigned ones could name a wrong host.
+ * Returns agent addresses by id, from the newest signed backup before each agent was lost. Unsigned backups could name
+ * a wrong host.
  * @param identity decrypts backups; without it encrypted ones are skipped
  */
 export async function hostsInBackups(

@@ -1,4 +1,4 @@
-// The time that a new backup is named and dated by. A wrong clock on this host must not put it out of order.
+// Chooses the timestamp of a new backup, so that a wrong clock on this host can't put it out of order.
 
 import { maxClockSkewMs } from '../../store/order.ts'
 import { readStoreClock } from '../../store/store-clock.ts'
@@ -6,23 +6,26 @@ import { ageOf } from '../config/duration.ts'
 import type { World } from '../context/world.ts'
 import { newestBackup } from './newest-backup.ts'
 
-/** Each is what must be added to this host's clock. */
+/** The offsets of other clocks from this host's clock. A positive offset means that the other clock is ahead. */
 interface ClockOffsets {
   readonly mastersMs: number
   readonly storeMs: number | undefined
-  /** A directory may have this host's own clock, and is then no second witness for it. */
+  /** True for an S3 store. A directory may share this host's clock, so it can't confirm that clock. */
   readonly isBucket: boolean
-  /** Of the time of the newest good backup. */
+  /** The offset of the newest good backup's timestamp. */
   readonly newestBackupMs: number | undefined
 }
 
-/** Less than the order of backups tolerates. */
+/** Clock differences up to this are ignored. It is well below what the ordering of backups tolerates. */
 const maxIgnoredMs = maxClockSkewMs / 3
 
 const agree = (aMs: number, bMs: number | undefined): boolean =>
   bMs !== undefined && Math.abs(aMs - bMs) <= maxIgnoredMs
 
-/** If this host and the masters differ, the store decides. If it can't, the earlier time that keeps the order. Pure. */
+/**
+ * Chooses between this host's clock and the masters' when they differ. The store's clock decides; failing that, the
+ * earlier time that keeps backups in order wins. Pure.
+ */
 export function chooseOffsetMs({ mastersMs, storeMs, isBucket, newestBackupMs }: ClockOffsets): number {
   if (agree(mastersMs, storeMs)) return mastersMs
   if (isBucket && agree(0, storeMs)) return 0
@@ -33,7 +36,7 @@ export function chooseOffsetMs({ mastersMs, storeMs, isBucket, newestBackupMs }:
 
 const offsets = new WeakMap<World['hosts'], Promise<number>>()
 
-/** What is added to this host's clock: 0 unless it is wrong. */
+/** Returns the correction to add to this host's clock, which is 0 unless the clock is wrong. */
 function offsetMsOf(world: World): Promise<number> {
   const offset = offsets.get(world.hosts) ?? findOffsetMs(world)
   offsets.set(world.hosts, offset)
@@ -42,7 +45,7 @@ function offsetMsOf(world: World): Promise<number> {
 
 export const backupTime = async (world: World): Promise<Date> => new Date((await offsetMsOf(world)) + Date.now())
 
-/** Undefined if this host's clock is used. */
+/** Returns a warning that this host's clock is wrong, or undefined if that clock is used. */
 export async function sayWrongClock(world: World): Promise<string | undefined> {
   const offsetMs = await offsetMsOf(world)
   if (offsetMs === 0) return undefined
@@ -66,7 +69,10 @@ async function findOffsetMs(world: World): Promise<number> {
   })
 }
 
-/** The median, of those that we are logged in to: nobody waits for a master that is down. */
+/**
+ * Returns the median clock offset of the masters. Asks only those that we are logged in to, to avoid waiting for one
+ * that is down.
+ */
 async function readMastersOffsetMs({ file, hosts, atLogin, setupAtLogin }: World): Promise<number | undefined> {
   const reached = file.masters.filter(({ name }) => atLogin?.has(name) || setupAtLogin?.has(name))
   const answers = await Promise.allSettled(
@@ -79,7 +85,7 @@ async function readMastersOffsetMs({ file, hosts, atLogin, setupAtLogin }: World
   const sorted = answers
     .flatMap(answer => (answer.status === 'fulfilled' && Number.isFinite(answer.value) ? answer.value : []))
     .toSorted((a, b) => a - b)
-  // Of two in the middle, the one that is nearer to this host.
+  // With two middle values, take the one closer to this host's clock.
   const middle = sorted.slice(Math.floor((sorted.length - 1) / 2), Math.floor(sorted.length / 2) + 1)
   return middle.toSorted((a, b) => Math.abs(a) - Math.abs(b))[0]
 }

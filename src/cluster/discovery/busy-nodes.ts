@@ -6,11 +6,14 @@ import { findRunningSteps, type StepOnNode } from './running-steps.ts'
 import { someAgents } from './some-agents.ts'
 import { readWatchedAgents, updateWatchedAgents } from './watched-agents.ts'
 
-/** A run holds the lock, so no other run starts a step meanwhile: a node that has none is not asked again. */
+/**
+ * Cached answers stay valid because this run holds the lock, so no other run can start a step. An idle node is not
+ * asked again.
+ */
 interface Memory {
-  /** By node: the step that it ran when it last answered. */
+  /** The step that each node was running when it last answered. */
   readonly steps: Map<NodeName, StepOnNode>
-  /** Nodes that still owe an answer, and whether a run is known to have left something there. */
+  /** Nodes that have not answered yet. The value is true if a run is known to have left something there. */
   readonly unanswered: Map<NodeName, boolean>
 }
 
@@ -18,13 +21,14 @@ const memories = new WeakMap<World['hosts'], Memory>()
 
 export interface BusyNodes {
   readonly steps: readonly StepOnNode[]
-  /** Agents that may still have a step of a run, and can't be asked. */
+  /** Agents that may still be running a step, but can't be reached. */
   readonly unknown: readonly NodeName[]
 }
 
 /**
- * Asks the masters, the sampled agents, and agents that are known for a step, each until it has said that none runs.
- * @param agents `again`: also asked, since this run may have left a step there. `up`: others are asked once they are up
+ * Asks the masters, a sample of agents, and agents known to have a step, until each has reported that it runs none.
+ * @param agents `again` lists more agents to ask, since this run may have left a step there. `up` lists the agents that
+ * are up; the others are asked once they are.
  */
 export async function findBusyNodes(
   world: World,

@@ -1,4 +1,4 @@
-// Until when the certificate is valid that a port of a node presents.
+// Reads the expiry date of the TLS certificate that a node presents.
 
 import { once } from 'node:events'
 import { connect } from 'node:tls'
@@ -12,8 +12,9 @@ const port = 443
 const timeoutMs = 10_000
 
 /**
- * Of Admin Router, through the SSH connection. Nothing is sent over it, so nobody has to be trusted for it.
- * @returns or why there is none. @throws only where the node can't be reached
+ * Connects to Admin Router through SSH. No data is sent, so the certificate need not be trusted.
+ * @returns the expiry date, or the reason why there is no certificate
+ * @throws only if the node can't be reached
  */
 export async function adminRouterCertificate({ hosts }: Pick<World, 'hosts'>, node: NodeName): Promise<Date | string> {
   const host = await hosts.host(node)

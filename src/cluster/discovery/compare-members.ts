@@ -19,7 +19,7 @@ type Hosts = Pick<World, 'hosts' | 'file'>
 
 export interface ComparedMembers extends MemberComparison {
   readonly leader: NodeName | undefined
-  /** Those that answered and serve. */
+  /** The members that answered and are serving requests. */
   readonly serving: readonly Pick<CountSample, 'name' | 'version'>[]
 }
 
@@ -27,13 +27,13 @@ export interface DeepComparison extends ComparedMembers {
   readonly ofFiles: TreeComparison
 }
 
-/** Members at rest take one round. */
+/** Idle members need only one round. */
 const maxRounds = 10
 const maxRoundsIfSuspicious = 40
 /** Long enough for a server to finish the transaction that it was applying. */
 const suspiciousPauseMs = 50
 
-/** Asks only `srvr`. It misses a write that changed no number of znodes. */
+/** Compares the members' znode counts, using only `srvr`. Misses a write that left the count unchanged. */
 export async function compareMemberCounts(world: Hosts, names: readonly NodeName[]): Promise<ComparedMembers> {
   const rounds: CountRound[] = []
   const silent: NotCompared[] = []
@@ -65,12 +65,12 @@ async function sampleCount(world: Hosts, name: NodeName): Promise<CountSample | 
   }
 }
 
-/** For copies that nobody has asked for. */
+/** Limits the time for copying files when the user did not ask for a deep comparison. */
 const copyTimeoutMs = 30_000
 
 /**
- * Compares the counts and, since 3.6, the tree digests. A digest that differs doesn't say who is right,
- * and stays in the files after the cure. So it only makes us compare the trees.
+ * Compares the znode counts and, from ZooKeeper 3.6 on, the tree digests. A digest mismatch doesn't say who is right
+ * and stays in the files after a repair, so it only triggers a comparison of the trees.
  */
 export async function compareMembers(world: Hosts, names: readonly NodeName[]): Promise<ComparedMembers> {
   const counts = await compareMemberCounts(world, names)
@@ -93,7 +93,10 @@ export const compareMembersDeeply = async (
   signal?: AbortSignal,
 ): Promise<DeepComparison> => addTrees(world, await compareMemberCounts(world, names), signal)
 
-/** The counts are of the servers' memory, so they still count if the files show less. */
+/**
+ * Adds a comparison of the members' files. A difference in the counts stands even if the files don't show it, because
+ * the counts come from the servers' memory.
+ */
 async function addTrees(world: Hosts, counts: ComparedMembers, signal?: AbortSignal): Promise<DeepComparison> {
   const { compareTrees } = await import('./member-trees.ts')
   const names = counts.serving.map(({ name }) => name)
@@ -103,7 +106,10 @@ async function addTrees(world: Hosts, counts: ComparedMembers, signal?: AbortSig
   return rememberOddMembers(world, { ...counts, ...ofFiles, ofFiles, notCompared: [...silent, ...ofFiles.notCompared] })
 }
 
-/** `mntr` is refused by default, and the files need sudo: whatever can't be asked raises no doubt. */
+/**
+ * Looks for signs of a digest mismatch. A source that can't be read is ignored, since `mntr` is refused by default and
+ * the files need sudo.
+ */
 async function findDigestDoubt(world: Hosts, name: NodeName): Promise<readonly NotCompared[]> {
   const inCounters = async () =>
     Number((await serverCounters(world, name)).get('zk_digest_mismatches_count')) > 0

@@ -10,7 +10,10 @@ import { version } from '../../plan/values.ts'
 import { masterNames, serviceOn, type World } from '../context/world.ts'
 import { firstThatAnswers } from './first-that-answers.ts'
 
-/** It runs on every master. Only for reading: several may get the same request. */
+/**
+ * Returns a client for whichever master's Cosmos answers first. Use it only for reads, since several may get the same
+ * request.
+ */
 export const anyCosmos = (world: World): Service => ({
   says: 'Cosmos',
   ask: request =>
@@ -26,7 +29,7 @@ const release = z.object({
   upgradesFrom: z.array(z.string()).default([]),
   downgradesTo: z.array(z.string()).default([]),
   minDcosReleaseVersion: version.optional(),
-  /** The JSON Schema of its options. */
+  /** The JSON Schema of the package's options. */
   config: z.unknown().optional(),
   /** Another package that installs and upgrades this one. */
   manager: z.object({ packageName: z.string() }).optional(),
@@ -34,13 +37,13 @@ const release = z.object({
 /** One version of a package. */
 export type Release = z.output<typeof release>
 
-/** May contain the installed version, and older ones. */
+/** Returns the versions that the service can upgrade to. They may include the installed version and older ones. */
 export async function upgradesTo(cosmos: Service, appId: string): Promise<readonly string[]> {
   const answer = z.object({ upgradesTo: z.array(z.string()) })
   return (await call(cosmos, 'service/describe', JSON.stringify({ appId }), answer)).upgradesTo
 }
 
-/** Each version with its release number, which counts up within a repository. */
+/** Returns each version of the package with its release number, which counts up within a repository. */
 export async function packageVersions(cosmos: Service, packageName: string): Promise<ReadonlyMap<string, number>> {
   const request = JSON.stringify({ packageName, includePackageVersions: true })
   const answer = z.object({ results: z.record(z.string(), z.string()) })
@@ -53,7 +56,10 @@ export async function describeRelease(cosmos: Service, packageName: string, pack
   return (await call(cosmos, 'package/describe', request, z.object({ package: release }), 3)).package
 }
 
-/** `options`: a JSON object. It stays text, because parsing would round 64-bit numbers. */
+/**
+ * Returns the Marathon app that Cosmos renders for these options. `options` is a JSON object kept as text, because
+ * parsing would round 64-bit numbers.
+ */
 export async function renderApp(
   cosmos: Service,
   appId: string,
@@ -71,7 +77,7 @@ async function call<T>(cosmos: Service, endpoint: string, body: string, schema: 
     'content-type': `${type}-request+json;charset=utf-8;version=v1`,
     accept: `${type}-response+json;charset=utf-8;version=v${format}`,
   }
-  // It may download all its repositories first.
+  // Allow a long timeout: Cosmos may download all its repositories first.
   const answer = await cosmos.ask({ method: 'POST', path, headers, body, big: true })
   if ([200, 401, 403].includes(answer.status)) return readJson(cosmos, path, answer, schema)
   throw explain(failure.parse(jsonOf(answer.body.toString())), `Cosmos answered ${path} with ${answer.status}`)
@@ -84,7 +90,7 @@ const mismatch = z.object({
   missing: names,
   unwanted: names,
 })
-/** Its validator also lists warnings, about keywords in the package's own schema. */
+/** Drops warnings, which Cosmos' validator gives about keywords in the package's own schema. */
 const mismatches = z
   .array(z.looseObject({ level: z.string().optional() }))
   .transform(entries => entries.filter(({ level }) => level !== 'warning').map(entry => mismatch.safeParse(entry).data))
@@ -97,7 +103,7 @@ const failure = z
   })
   .catch({ type: 'no reason', data: {} })
 
-/** Without Cosmos' messages: they quote options, and addresses with passwords. */
+/** Leaves out Cosmos' own messages, because they quote options and URLs with passwords. */
 function explain({ type, data }: z.output<typeof failure>, otherwise: string): DcosctlError {
   const broken = data.repository ?? data.packageRepository
   if (broken)

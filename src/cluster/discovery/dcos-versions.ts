@@ -5,10 +5,10 @@ import { isEnsemble } from '../context/kind.ts'
 import { masterNames, type World } from '../context/world.ts'
 import { nodeScript, readNode } from '../dcos/node.ts'
 
-/** A list of backups must not wait long for a cluster that is down. */
+/** Listing backups must not wait long for a cluster that is down. */
 const timeoutMs = 5_000
 
-/** Of the masters that answer in time. Asks without sudo, which might want a password. */
+/** Returns the DC/OS versions of the masters that answer in time. Avoids sudo, which might ask for a password. */
 export async function versionsNow(world: Pick<World, 'file' | 'hosts'>): Promise<readonly string[]> {
   if (isEnsemble(world)) return []
   const found = new Set<string>()

@@ -1,4 +1,4 @@
-// Asks the members of an ensemble what a plan has to know. Read-only.
+// Collects the facts that a plan needs from the members of an ensemble. Read-only.
 import { because } from '../../base/errors.ts'
 import type { EnsembleFacts } from '../../plan/facts/facts.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -11,7 +11,7 @@ import { serverState } from './zookeeper-server.ts'
 export const memberHost = async (world: World, node: NodeName): Promise<MemberHost> =>
   lookAtMember(await world.hosts.host(node), memberNamed(world, node))
 
-/** The leader has most to do. An observer with syncEnabled=false writes no files. */
+/** Backup sources, best first. The leader is the busiest, and an observer with syncEnabled=false writes no files. */
 const bestSources = ['follower', 'leader', 'standalone', 'observer']
 
 /** @throws NoLeader if no member serves */

@@ -8,7 +8,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { rollingsOf } from '../../plan/estimate.ts'
 import type { Estimate, NodeName, PartId, Rolling } from '../../plan/types.ts'
 
-/** `onlyChecked`: nodes whose work is done already. */
+/** Returns the plan with time estimates. `onlyChecked` lists the nodes whose work is already done. */
 export async function withEstimates(
   plan: DcosPlan,
   onlyChecked: ReadonlySet<NodeName> = new Set(),
@@ -25,7 +25,10 @@ export async function withEstimates(
   return { ...plan, estimates }
 }
 
-/** Limits leave room for a bad day. A restart downloads and unpacks nothing. */
+/**
+ * Takes a fraction of the timeout, which allows for the worst case. A restart is faster than an upgrade: it downloads
+ * and unpacks nothing.
+ */
 function guess({ lanes: [first] }: Rolling, runbook: string): number {
   const limits = (first?.parts ?? []).map(part => (part.kind === 'gate' ? part.patience.within : 0))
   return Math.round(Math.max(0, ...limits) / (runbook === 'upgrade' ? 3 : 8))
@@ -33,7 +36,10 @@ function guess({ lanes: [first] }: Rolling, runbook: string): number {
 
 type Measured = Pick<Estimate, 'each' | 'run'>
 
-/** From the newest run of the same kind that finished such a node. A journal that can't be read stops no plan. */
+/**
+ * Returns the time per node from the newest run of the same kind that finished such a node. Unreadable journals are
+ * skipped.
+ */
 async function measuredIn(folder: string, plan: DcosPlan): Promise<ReadonlyMap<PartId, Measured>> {
   const measured = new Map<PartId, Measured>()
   const rollings = rollingsOf(plan)

@@ -7,7 +7,7 @@ import { NoLeader, provesDown } from './outage.ts'
 interface Wanted<T> {
   readonly ask: (node: NodeName) => Promise<T>
   readonly leads: (answer: T) => boolean
-  /** `Marathon`. */
+  /** The service's name in messages, such as `Marathon`. */
   readonly who: string
   readonly how?: string
   readonly next: string

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { because } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
 
-/** Milliseconds before the next node is asked too. One that is down is silent for much longer. */
+/** The delay before the next node is asked too. A node that is down would take much longer to time out. */
 const headStartMs = 1000
 
 /** @throws AggregateError with every node's error if none answers */

@@ -1,4 +1,4 @@
-// Whether a port of a master answers this machine without SSH and without a login, as it would answer anybody in its network.
+// Checks whether a master's port answers this machine without SSH or a login, and so is open to its whole network.
 
 import { request } from 'node:http'
 import { logged } from '../../base/debug-log.ts'
@@ -7,7 +7,7 @@ import type { World } from '../context/world.ts'
 
 const timeoutMs = 3_000
 
-/** Asks with a GET that changes nothing. False too where a firewall drops the question. */
+/** Sends a harmless GET, and returns true on status 200. Also returns false if a firewall drops the request. */
 export async function answersAnybody(
   { nodes }: Pick<World, 'nodes'>,
   master: NodeName,

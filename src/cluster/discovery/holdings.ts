@@ -1,4 +1,4 @@
-// Finds out what this cluster has to back up, and why the rest is missing.
+// Finds out which components this cluster has to back up, and why the others are absent.
 
 import { refused } from '../../base/errors.ts'
 import { sayBytes } from '../../base/text/bytes.ts'
@@ -14,7 +14,7 @@ import { leadingMetronome } from './metronome.ts'
 
 const scriptTimeoutMs = 60_000
 
-/** What can't be asked now counts as existing: its backup fails later and says why. */
+/** A component that can't be queried now is assumed to exist. Its backup fails later and says why. */
 export async function surveyHoldings(
   world: World,
   leads: ReadonlyMap<NodeName, readonly Leads[]>,
@@ -32,7 +32,7 @@ export async function surveyHoldings(
   else lacks('Metronome jobs', `${hasNone} (there is no ${units.metronome}.service)`)
   if (iam === true) from.iam = standby
   else lacks('IAM database', iam)
-  // According to the documentation, on the master that leads Mesos.
+  // The documentation says to back up etcd on the leading Mesos master.
   if (etcd === true) from.etcd = leader
   else lacks('etcd', etcd)
   if (await hasOverlay(world, leader)) from.overlay = leader
@@ -65,7 +65,10 @@ async function said(world: World, node: NodeName, script: string, args: readonly
   throw refused(`Can't find out what ${node} has: ${failureOf(ended)}.`)
 }
 
-/** Every instance forwards questions. If none leads now, one may when it is asked. */
+/**
+ * Falls back to `otherwise` if no Metronome leads now: every instance forwards requests, and there may be a leader by
+ * then.
+ */
 async function whoLeadsMetronome(world: World, otherwise: NodeName): Promise<NodeName> {
   try {
     return (await leadingMetronome(world)).node

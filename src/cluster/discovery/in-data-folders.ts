@@ -1,4 +1,4 @@
-// Tells a script of `formats/zookeeper/hot-copy.ts` where the data of a server lies.
+// Passes a ZooKeeper server's data folders to a script from `formats/zookeeper/hot-copy.ts`.
 
 import { quote } from '../../clients/ssh/quote.ts'
 import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'

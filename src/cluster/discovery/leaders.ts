@@ -29,7 +29,10 @@ export async function whoLeads(world: World): Promise<ReadonlyMap<NodeName, read
   return new Map(rows)
 }
 
-/** Undefined: the master could not be asked, and counts as leading nothing. */
+/**
+ * Returns the services that a master leads. An undefined argument means that the master could not be asked, and counts
+ * as not leading.
+ */
 export function leadsOf(
   zookeeper: ServerState['mode'] | undefined,
   mesos: MasterHealth['standing'] | undefined,
@@ -42,11 +45,14 @@ export function leadsOf(
   return leads
 }
 
-/** Its address, by the first instance that knows it. Undefined if none does: it may be restarting. */
+/**
+ * Returns the leader's address from the first Marathon instance that knows it, or undefined if none does, as during a
+ * restart.
+ */
 export const marathonLeaderAddress = (world: World): Promise<string | undefined> =>
   askMarathonLeader(world).catch(() => undefined)
 
-/** @throws Error if no instance knows it */
+/** @throws Error if no Marathon instance knows the leader */
 export const askMarathonLeader = (world: World): Promise<string> =>
   firstThatAnswers(masterNames(world), async node => {
     const { leader } = await marathonInfo(serviceOn(world, node, 'marathon'))

@@ -6,10 +6,10 @@ import { healthOf } from './master-health.ts'
 /** Mesos fills an empty log only from a majority (apache/mesos src/log/recover.cpp). */
 export const canFillEmptyLogs = (complete: number, masters: number): boolean => complete > masters / 2
 
-/** Seen on Mesos 1.12: 0.2 s after a start with an intact log, 0.8 s with an empty one. */
+/** On Mesos 1.12, recovery took 0.2 s after a start with an intact log, and 0.8 s with an empty one. */
 const recoveryTimeoutSeconds = 10
 
-/** None if a majority is complete. An unreachable master may still have its log. */
+/** Returns no masters if a majority has a complete log. An unreachable master is assumed to still have its log. */
 export async function mastersWithLostLogs(world: World): Promise<readonly NodeName[]> {
   const masters = masterNames(world)
   const empty = await Promise.all(

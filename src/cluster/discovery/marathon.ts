@@ -12,7 +12,8 @@ export const leadingMarathon = (world: World) =>
       const marathon = serviceOn(world, node, 'marathon')
       return { node, marathon, info: await marathonInfo(marathon) }
     },
-    // Others pass the question on, so that all of them answer as the leader does (mesosphere/marathon LeaderProxyFilter).
+    // Compare addresses, because standbys proxy requests to the leader and so give the same answer (mesosphere/marathon
+    // LeaderProxyFilter).
     leads: ({ node, info }) => addressOf(info.leader) === world.nodes.get(node)?.address,
     who: 'Marathon',
     next: `see why:  ${logsOf('marathon')}`,

@@ -2,5 +2,5 @@
 import { masterHealth } from '../../clients/mesos/master.ts'
 import { sharedAnswer } from './shared-answer.ts'
 
-/** Mesos answers `/metrics/snapshot` twice a second (libprocess, metrics.cpp). */
+/** Callers share one answer, because Mesos serves `/metrics/snapshot` only twice a second (libprocess, metrics.cpp). */
 export const healthOf = sharedAnswer(masterHealth, 500)

@@ -26,11 +26,11 @@ export interface TreeGroup extends MemberGroup {
 }
 
 export interface TreeComparison extends MemberComparison {
-  /** In the order of `groups`. */
+  /** The tree of each group, in the order of `groups`. */
   readonly trees: readonly TreeGroup[]
 }
 
-/** Of all members' files together. */
+/** The size limit for all members' files together. */
 const maxBytes = 2 * 1024 * 1024 * 1024
 const maxTries = 3
 
@@ -42,7 +42,7 @@ export async function compareTrees(
   let wasDifferent = false
   for (let tries = 1; ; tries++) {
     const { comparison, isRace, zxid } = await compareOnce(world, names, signal)
-    // A snapshot that was finished after `zxid` was asked may hold later changes that nothing in it shows.
+    // A snapshot that was finished after `zxid` was read may silently include later changes, so retry once.
     const mayBeFuzzy: boolean =
       comparison.groups.length > 1 && !wasDifferent && (await askServers(world, names)).zxid !== zxid
     if (tries === maxTries || !(isRace || mayBeFuzzy)) return comparison
@@ -108,8 +108,8 @@ async function isSameTree(one: DataTree, other: DataTree): Promise<boolean> {
 }
 
 /**
- * Each server keeps /zookeeper by itself. 3.4 may replay the pzxid and cversion of a parent differently
- * on each member (ZOOKEEPER-3249), so of the stat only the last write counts.
+ * Skips /zookeeper, which each server keeps separately. ZooKeeper 3.4 may replay a parent's pzxid and cversion
+ * differently on each member (ZOOKEEPER-3249), so only the stat's mzxid is compared.
  */
 async function* listDifferences(one: DataTree, other: DataTree): AsyncGenerator<ZnodeDifference> {
   for await (const difference of diffStates(one, other, key => !/^\/zookeeper(\/|$)/.test(key))) {

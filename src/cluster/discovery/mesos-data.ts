@@ -10,10 +10,10 @@ import { askAsRoot } from './node.ts'
 
 export const masterFolderScript = `${mesosFolderFunction}\nmesosFolder master`
 
-/** Remembered, since a restore asks for it at every step. */
+/** Cached, since a restore needs the location at every step. */
 const answers = new WeakMap<World['hosts'], Map<NodeName, Promise<ServiceData>>>()
 
-/** @throws Failed if its path has unusual characters: it becomes a part of scripts and units */
+/** @throws OperationError if the path has unusual characters, because it is used in scripts and units */
 export function mesosDataOn(world: Pick<World, 'hosts'>, node: NodeName): Promise<ServiceData> {
   const known = answers.get(world.hosts) ?? new Map<NodeName, Promise<ServiceData>>()
   answers.set(world.hosts, known)

@@ -11,7 +11,7 @@ import { healthOf } from './master-health.ts'
 import { sharedAnswer } from './shared-answer.ts'
 
 /**
- * `agents`: the registered ones, active or not; `unreachable`: how many others there are.
+ * Returns the registered `agents`, active or not, and the number of `unreachable` ones.
  * @throws DcosctlError REFUSED if no master leads with a recovered registry
  */
 export async function readAgents(world: World) {
@@ -20,7 +20,7 @@ export async function readAgents(world: World) {
   return { agents, unreachable, used }
 }
 
-/** Every lane of a rolling upgrade asks for this list, which may be long. */
+/** Shared between callers, because every lane of a rolling upgrade needs this list, which may be long. */
 const agentsAt = sharedAnswer(registeredAgents, 2000)
 
 /** @throws DcosctlError REFUSED if no master leads with a recovered registry */
@@ -43,7 +43,7 @@ export interface NamedAgent extends MesosAgent {
   readonly name: NodeName
 }
 
-/** Also makes them reachable for the rest of the command. */
+/** Returns the registered agents with their names, and adds them to the context so that they can be reached. */
 export async function discoverAgents(world: World): Promise<readonly NamedAgent[]> {
   const { agents } = await readAgents(world)
   const named = agents.map(agent => ({ ...agent, name: nameOfAgent(world, agent) }))
@@ -52,8 +52,8 @@ export async function discoverAgents(world: World): Promise<readonly NamedAgent[
 }
 
 /**
- * Its name in the run or the cluster file, else its address, else (if Mesos does not know that yet) its id.
- * Never what it calls itself: that could be `m1`.
+ * Returns the agent's name in the run or the cluster file, else its address, else (if Mesos has no address yet) its id.
+ * Never uses the agent's own host name, which could be `m1`.
  */
 export const nameOfAgent = (
   { file, plannedNames }: Pick<World, 'file' | 'plannedNames'>,

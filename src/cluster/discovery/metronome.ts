@@ -1,4 +1,4 @@
-// Finds the leading Metronome: other instances only forward questions to it.
+// Finds the leading Metronome. The other instances only forward requests to it.
 
 import { leadsMetronome } from '../../clients/metronome/metronome.ts'
 import { serviceOn, type World } from '../context/world.ts'

@@ -1,4 +1,4 @@
-// The backups of an opened cluster, and the newest good one.
+// Lists the backups of a cluster and finds the newest good one.
 import { Failed } from '../../base/errors.ts'
 import { withTimeLimit } from '../../base/time-limit.ts'
 import { type AssessedBackup, type Catalog, type CatalogOptions, openCatalog } from '../../store/catalog.ts'
@@ -8,7 +8,10 @@ import { usesAnswersAgain } from './shared-answer.ts'
 
 const listings = new WeakMap<World['store'], Promise<Catalog>>()
 
-/** The parts of `status` and `check` share a listing that is under way. @throws StoreError */
+/**
+ * Lists the backups. Concurrent callers in `status` and `check` share one listing.
+ * @throws StoreError
+ */
 export function catalogOf(
   { file, signing, store, hosts }: Pick<World, 'file' | 'signing' | 'store'> & Partial<Pick<World, 'hosts'>>,
   options?: Omit<CatalogOptions, 'trusted'>,
@@ -20,11 +23,17 @@ export function catalogOf(
   return listing
 }
 
-/** @param fits whether a good backup is of use here. @throws StoreError */
+/**
+ * @param fits selects which good backups to consider
+ * @throws StoreError
+ */
 export const newestBackup = async (world: World, fits?: (backup: AssessedBackup) => boolean): Promise<NewestGood> =>
   findNewestGood(await catalogOf(world), fits)
 
-/** The last good one that was complete at that time (ISO 8601). For advice: undefined also if the store does not tell soon. */
+/**
+ * Returns the last good backup that finished before `at` (ISO 8601). Used only for hints, so a slow or failing store
+ * gives undefined.
+ */
 export async function lastBackupBefore(world: World, at: string): Promise<string | undefined> {
   const found = newestBackup(world, ({ finished }) => Date.parse(finished) < Date.parse(at))
   return (await withTimeLimit(10_000, found, () => new Failed('no answer')).catch(() => undefined))?.newest?.backup

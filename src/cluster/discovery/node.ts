@@ -1,4 +1,4 @@
-// Asks a node over SSH: by any script, or for its version, role and identity.
+// Queries a node over SSH: runs any script, or reads its version, role and identity.
 
 import { Failed, refused } from '../../base/errors.ts'
 import { failureOf } from '../../clients/ssh/errors.ts'
@@ -11,10 +11,13 @@ import { usesAnswersAgain } from './shared-answer.ts'
 const scriptTimeoutMs = 30_000
 const maxLoginAnswerAgeMs = 5000
 
-/** An answer of this age is as good for a plan as a new one. */
+/** A node status from a login this recent is fresh enough for planning. */
 export const justLoggedInMs = 1000
 
-/** What a script prints that root runs there. @throws Failed saying why it could not, and errors of the connection */
+/**
+ * Runs a script as root on the node and returns its stdout.
+ * @throws OperationError if the script fails, and connection errors
+ */
 export async function askAsRoot(
   { hosts }: Pick<World, 'hosts'>,
   node: NodeName,
@@ -28,7 +31,7 @@ export async function askAsRoot(
 }
 
 /**
- * @param maxAgeMs of the answer that the node gave at the login; an older one is asked for again
+ * @param maxAgeMs reuse the status from the login if it is younger than this
  * @throws DcosctlError REFUSED with the node's name if the script fails
  */
 export async function askNode(
@@ -48,12 +51,12 @@ export async function askNode(
 
 const openSteps = new WeakMap<World['hosts'], ReadonlySet<NodeName>>()
 
-/** The nodes that have ever told `askNode` of a step without a result. */
+/** Returns the nodes that have reported an unfinished step to `fetchNodeStatus` at any time. */
 export const nodesWithOpenStep = ({ hosts }: Pick<World, 'hosts'>): readonly NodeName[] => [
   ...(openSteps.get(hosts) ?? []),
 ]
 
-/** Undefined where the node can't be asked. */
+/** Returns the node's DC/OS version, or undefined if the node can't be queried. */
 export const versionOn = (world: Pick<World, 'hosts'>, name: NodeName): Promise<string | undefined> =>
   askNode(world, name).then(
     ({ version }) => version,

@@ -8,7 +8,10 @@ const oddMembers = new WeakMap<World['hosts'], ReadonlySet<NodeName>>()
 export const isKnownOdd = ({ hosts }: Pick<World, 'hosts'>, name: NodeName): boolean =>
   oddMembers.get(hosts)?.has(name) === true
 
-/** Without a majority, all but the best group count as odd. A member stays odd until it is seen with a majority. */
+/**
+ * Without a majority, all members outside the best group count as diverged. A member stays diverged until it is seen
+ * agreeing with a majority.
+ */
 export function rememberOddMembers<C extends MemberComparison>({ hosts }: Pick<World, 'hosts'>, comparison: C): C {
   const majority = (comparison.hasMajority && comparison.groups[0]) || []
   const still = [...(oddMembers.get(hosts) ?? [])].filter(name => !majority.includes(name))

@@ -1,4 +1,4 @@
-// Tells errors apart: what may pass by itself, such as a restart, and what is surely down.
+// Classifies errors: outages that may end on their own, such as a restart, and proof that a service is down.
 import { DcosctlError } from '../../base/errors.ts'
 import { UnexpectedAnswer } from '../../clients/http/service.ts'
 import {
@@ -14,9 +14,9 @@ import {
 import { ConnectionLost, NoServer, SessionExpired } from '../../clients/zookeeper/session/errors.ts'
 import { ZooKeeperDown } from './zookeeper-server.ts'
 
-/** There may be an election: ask again a little later. */
+/** No instance of a service leads. An election may be under way, so retry a little later. */
 export class NoLeader extends DcosctlError {
-  /** Why some could not be asked. One of them may lead. */
+  /** The errors from instances that could not be asked. One of those instances may be the leader. */
   readonly unasked: readonly unknown[]
   constructor(what: string, next: string, unasked: readonly unknown[] = []) {
     super('REFUSED', { what, state: 'Nothing was changed.', next: [next] })
@@ -29,7 +29,7 @@ const kinds = [
   ...[ZooKeeperDown, NoServer, ConnectionLost, SessionExpired],
 ]
 
-/** Mesos and Marathon answer with these when they don't lead, have no leader yet, or are starting. */
+/** Mesos and Marathon return these HTTP statuses when they don't lead, have no leader yet, or are starting. */
 const passing = [307, 404, 502, 503]
 
 export const isOutage = (error: unknown): boolean =>
@@ -38,10 +38,10 @@ export const isOutage = (error: unknown): boolean =>
   kinds.some(kind => error instanceof kind) ||
   (error instanceof UnexpectedAnswer && passing.includes(error.status))
 
-/** It wants a login, or something else answers in its place. */
+/** Returns true if the service requires a login, or if something else answered in its place. */
 const isStranger = ({ status }: UnexpectedAnswer): boolean => [200, 401, 403].includes(status)
 
-/** Whether the error says that what was asked is down or out of order. Otherwise nobody knows how it is. */
+/** Returns true if the error proves that the service is down or broken. If false, its state is unknown. */
 export const provesDown = (error: unknown): boolean =>
   error instanceof PortClosed ||
   error instanceof ZooKeeperDown ||
@@ -49,7 +49,7 @@ export const provesDown = (error: unknown): boolean =>
   (error instanceof NoLeader && error.unasked.every(provesDown)) ||
   (error instanceof UnexpectedAnswer && !isStranger(error))
 
-/** Whether the way to a node or its port failed, so that the service was not heard. */
+/** Returns true if the connection to the node or its port failed, so the service itself was never reached. */
 export const isConnectionFailure = (error: unknown): boolean =>
   [Unreachable, SshConnectionLost, ForwardingRefused, LoginRefused, HostKeyChanged, HostKeyUnknown].some(
     kind => error instanceof kind,

@@ -1,4 +1,4 @@
-// Agents that run and are refused by Mesos: marked gone by somebody, or with other attributes than before.
+// Finds running agents that Mesos refuses, because they were marked gone or their attributes changed.
 
 import { Failed } from '../../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
@@ -17,15 +17,15 @@ import { askAsRoot } from './node.ts'
 export interface RefusedAgent {
   readonly node: NodeName
   readonly why: string
-  /** What lets it in again. */
+  /** A suggestion for getting the agent to join again. */
   readonly remedy: string
 }
 
-/** Logging in to a host that is off takes long, and gates ask every few seconds. */
+/** The number is limited because a login to a host that is off takes long, and gates poll every few seconds. */
 const mostAsked = 10
 const requestTimeoutMs = 10_000
 
-/** @param missing agents that are not active. A host that can't be asked is left out */
+/** @param missing the agents that are not active. Hosts that can't be asked are left out of the result. */
 export async function refusedAgents(world: World, missing: readonly NodeName[]): Promise<readonly RefusedAgent[]> {
   const known = missing.flatMap(name => {
     const address = world.nodes.get(name)?.address ?? addressIn(world.file, name)
@@ -60,6 +60,6 @@ export async function refusedAgents(world: World, missing: readonly NodeName[]):
 const addressIn = ({ nodes }: World['file'], name: NodeName): string | undefined =>
   isAddress(name) ? name : Object.keys(nodes).find(address => nodes[address]?.name === name)
 
-/** Agents that the cluster file names and Mesos does not list. */
+/** Returns the agents that the cluster file names but Mesos does not list. */
 export const absentAgents = (world: World, listed: readonly NodeName[]): readonly NodeName[] =>
   Object.values(world.file.nodes).flatMap(({ name }) => (name === undefined || listed.includes(name) ? [] : [name]))

@@ -35,10 +35,10 @@ export async function findRunningSteps(
 
 export const seeRunningSteps = 'see how to wait for it or end it:  dcosctl status'
 
-/** Below this, a step is not called silent. */
+/** A step is reported as silent only after this long without output. */
 export const minSilentSeconds = 60
 
-/** In whole minutes, so that a waiting gate does not journal something new each time it asks. */
+/** Uses whole minutes, so that a waiting gate does not journal a new text on every poll. */
 const formatMinutes = (seconds: number): string =>
   seconds < 60 ? 'less than a minute' : seconds < 120 ? '1 min' : sayRoughly(seconds)
 
@@ -50,8 +50,8 @@ export function formatRunningStep({ node, run, part, ageSeconds, silentSeconds =
 }
 
 /**
- * Returns the verdict of a gate if a step runs on one of these nodes.
- * @param ifUnknown a restore must stay possible beside a master that can't be asked
+ * Returns a failing verdict if a step is running on one of these nodes, or else undefined.
+ * @param ifUnknown the outcome if a node can't be asked; a restore must stay possible while a master is unreachable
  */
 export async function objectToRunningSteps(
   world: Pick<World, 'hosts'>,

@@ -1,4 +1,4 @@
-// Shares the answer of a Mesos or Marathon between all who ask at once, or soon after.
+// Shares one response from Mesos or Marathon among callers that ask at about the same time.
 import type { Service } from '../../clients/http/service.ts'
 import type { NodeName } from '../../plan/types.ts'
 import { serviceOn, type World } from '../context/world.ts'
@@ -9,26 +9,26 @@ interface Shared<T> {
   answeredAt?: number
 }
 
-/** When it was last said, for the world of these connections. */
+/** The time of the last invalidation, for each set of connections. */
 const forgottenAt = new WeakMap<World['hosts'], number>()
 
-/** From now on nobody gets an answer that was asked for earlier: a step has changed the cluster. */
+/** Discards the answers to all earlier requests. Called after a step has changed the cluster. */
 export const forgetSharedAnswers = ({ hosts }: Pick<World, 'hosts'>): void =>
   void forgottenAt.set(hosts, performance.now())
 
 const oneLook = new WeakSet<World['hosts']>()
 
 /**
- * For `check` and `status`, which change nothing: an answer's age counts from when it came, not from before the login,
- * and what a node said at the login is not asked again. Never for a world that a run uses.
+ * Lets the read-only commands `check` and `status` reuse more answers: an answer's age counts from its arrival, not
+ * from before the login, and a node's status from the login is not fetched again. Never call this on the context of a
+ * run.
  */
 export const useAnswersAgain = ({ hosts }: Pick<World, 'hosts'>): void => void oneLook.add(hosts)
 
 export const usesAnswersAgain = ({ hosts }: Pick<World, 'hosts'>): boolean => oneLook.has(hosts)
 
 /**
- * A request that is still running is shared, too, so that slow ones don't pile up on the master.
- * @param maxAgeMs milliseconds
+ * Wraps `ask` in a per-node cache. A request in flight is shared too, so that slow ones don't pile up on the master.
  */
 export function sharedAnswer<T>(
   ask: (service: Service) => Promise<T>,
@@ -49,7 +49,7 @@ export function sharedAnswer<T>(
     const end = () => {
       shared.answeredAt = performance.now()
     }
-    // A failure is not kept: the next one asks again.
+    // Don't cache a failure, so that the next caller asks again.
     answer.then(end, () => known.get(node) === shared && known.delete(node))
     return answer
   }

@@ -1,17 +1,18 @@
-// Chooses the agents that checks log in to: all of a small cluster, a few of a large one.
+// Chooses the agents that checks log in to: all in a small cluster, a sample in a large one.
 
 import { counted } from '../../base/text/list-some.ts'
 import { isDeactivated } from '../../plan/facts/agent-standing.ts'
 import type { World } from '../context/world.ts'
 import { discoverAgents, nameOfAgent } from './mesos-leader.ts'
 
-/** More agents than this are not all logged in to. */
+/** In a cluster with more agents than this, checks log in to only a sample. */
 const most = 50
 
 /**
- * Each version of DC/OS brings its own Mesos: of thousands of agents, a few with each version of Mesos speak for the others.
- * That no master leads is the verdict of another check.
- * @returns as `rest` why these are not all, if they are not; `drained`: others, which may be switched off
+ * Samples agents from each Mesos version, since each version of DC/OS has its own. Returns none if no master leads,
+ * which another check reports.
+ * @returns the sample as `agents`; `rest`, a note about unchecked agents, if any; and the `drained` agents, which may
+ * be switched off
  */
 export async function someAgents(world: World) {
   const found = await discoverAgents(world).catch(() => undefined)
@@ -28,7 +29,10 @@ export async function someAgents(world: World) {
   return { agents, drained, rest: `${counted(all.length - agents.length, 'more agent')} not checked` }
 }
 
-/** Logs in to the agents of a small cluster's file while the masters are still being asked for their list. */
+/**
+ * In a small cluster, starts logging in to the agents in the cluster file while the masters are still being asked for
+ * their list.
+ */
 export function beginAgentLogins(world: World): void {
   const agents = Object.keys(world.file.nodes).map(address => ({
     address,
@@ -36,6 +40,6 @@ export function beginAgentLogins(world: World): void {
   }))
   if (agents.length > most) return
   world.addAgents(agents)
-  // The check that needs the agent reports its failure.
+  // Ignore a failed login here: the check that needs the agent reports it.
   for (const { name } of agents) world.hosts.host(name).catch(() => {})
 }

@@ -1,4 +1,4 @@
-// Surveys the cluster, and waits for services that were just started.
+// Discovers the cluster's state, and waits for services that were just started.
 
 import { because, DcosctlError } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
@@ -7,10 +7,10 @@ import type { World } from '../context/world.ts'
 import { isOutage } from './outage.ts'
 import { survey } from './survey.ts'
 
-/** Called with what we wait for, and for how long at most. */
+/** Called with a description of what we are waiting for, and the seconds until we give up. */
 export type OnWaiting = (what: string, secondsLeft: number) => void
 
-/** Every master has to be healthy before one is stopped. */
+/** Retries discovery until all masters are healthy, which they must be before one is stopped. */
 export async function surveyWhenHealthy(
   world: World,
   timeoutSeconds: number,
@@ -31,7 +31,10 @@ export async function surveyWhenHealthy(
   })
 }
 
-/** @throws errors that do not pass by themselves */
+/**
+ * Returns the result, or the error if it is a transient outage.
+ * @throws any other error
+ */
 export async function catchOutage<T>(asked: Promise<T>): Promise<{ readonly got: T } | { readonly trouble: unknown }> {
   try {
     return { got: await asked }

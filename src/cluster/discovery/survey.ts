@@ -29,7 +29,7 @@ export async function survey(world: World): Promise<FactsOfMasters> {
   return { cluster: world.file.cluster, masters, marathon, holds }
 }
 
-/** Also logs in to every agent, for its version. @throws as `survey` */
+/** Like `discoverCluster`, but also logs in to every agent to read its version. */
 export const surveyWithAgents = async (world: World): Promise<Facts> => ({
   ...(await survey(world)),
   agents: await surveyAgents(world),
@@ -46,7 +46,7 @@ const surveyMasters = (world: World, leads: ReadonlyMap<NodeName, readonly Leads
 async function surveyAgents(world: World): Promise<readonly AgentFacts[]> {
   const named = await discoverAgents(world)
   const facts = await mapParallel(named, nodesAtOnce, async ({ name, address, id, standing }) => {
-    const version = await versionOn(world, name) // Where it is not known, the check `one-version` reports it.
+    const version = await versionOn(world, name) // The check `one-version` reports agents whose version is unknown.
     return { name, address, id, standing, version }
   })
   return facts.toSorted((a, b) => compareNames(a.name, b.name))

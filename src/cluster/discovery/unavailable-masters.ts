@@ -10,9 +10,9 @@ import { isConnectionFailure, isOutage } from './outage.ts'
 import { serverState } from './zookeeper-server.ts'
 
 /**
- * The world without the masters that are down, and which those are.
- * @param needs `zookeeper`: keeps masters on which only Mesos is down
- * @throws if it is no outage: a refused login, a changed host key, a host of another cluster
+ * Returns a context without the masters that are down, and the list of those masters.
+ * @param needs `zookeeper` keeps masters on which only Mesos is down
+ * @throws errors that are not an outage: a refused login, a changed host key, a host of another cluster
  */
 export async function withoutUnavailableMasters(world: World, needs: 'both' | 'zookeeper' = 'both') {
   const looked = await Promise.all(masterNames(world).map(async name => outageOn(world, name, needs)))
@@ -21,7 +21,7 @@ export async function withoutUnavailableMasters(world: World, needs: 'both' | 'z
   return { world: { ...world, file: { ...world.file, masters } }, unavailable }
 }
 
-/** Undefined if it is healthy. */
+/** Returns why the master is unavailable, or undefined if it is healthy. */
 async function outageOn(
   world: World,
   name: NodeName,

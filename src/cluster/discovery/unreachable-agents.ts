@@ -19,7 +19,7 @@ export interface AgentHost {
 
 export interface UnreachableAgent extends LostAgent {
   readonly host: AgentHost | { readonly unknown: string }
-  /** The current id of its host, whose disk was wiped or replaced. */
+  /** The id under which the host is registered now, if its disk was wiped or replaced. */
   readonly newId: string | undefined
 }
 
@@ -43,11 +43,11 @@ export async function unreachableAgents(world: World, identity?: string): Promis
   })
 }
 
-/** One whose host is not known goes by its id. */
+/** Returns the node name of the agent's host, or the agent's id if the host is unknown. */
 export const nameOfLostAgent = ({ id, host }: UnreachableAgent): NodeName =>
   'node' in host ? host.node : plainName(id)
 
-/** The unreachable agents that nobody has drained. */
+/** Returns the unreachable agents that nobody has drained. */
 export const findLostAgents = async (
   world: World,
 ): Promise<readonly { readonly node: NodeName; readonly id: string }[]> =>
@@ -57,11 +57,11 @@ export const findLostAgents = async (
 
 interface Remembered {
   readonly known: ReadonlyMap<string, string>
-  /** Why the backups could not be read. */
+  /** The reason why the backups could not be read. */
   readonly why?: string
 }
 
-/** Remembered, since gates ask every few seconds and the store may be slow. */
+/** Cached, since gates poll every few seconds and the store may be slow. */
 const answers = new WeakMap<World['hosts'], Map<string, Promise<Remembered>>>()
 
 function remembered(world: World, lost: readonly LostAgent[], identity: string | undefined): Promise<Remembered> {
@@ -90,7 +90,7 @@ const storeTimeoutMs = 20_000
 
 const late = () => new Failed(`the backups can't be read within ${storeTimeoutMs / 1000} s`)
 
-/** `a2 has the new id …-S7; its old id …-S2 has been unreachable since 2026-11-20T02:11Z`. */
+/** Returns text like `a2 has the new id …-S7; its old id …-S2 is unreachable since 2026-11-20T02:11Z`. */
 export function sayUnreachable({ id: itsId, since, host, newId }: UnreachableAgent): string {
   const id = plainName(itsId)
   const when = `unreachable since ${since.slice(0, 16)}Z`
@@ -100,7 +100,7 @@ export function sayUnreachable({ id: itsId, since, host, newId }: UnreachableAge
     : `${host.node} has the new id ${plainName(newId)}; its old id ${id} is ${when}`
 }
 
-/** What to type; undefined if their hosts should come back. */
+/** Returns a hint to run `agent forget`, or undefined if the agents' hosts are expected to come back. */
 export function forgetAdvice(lost: readonly UnreachableAgent[]): string | undefined {
   const replaced = lost.find(({ newId }) => newId !== undefined)
   const stranger = lost.find(({ host }) => 'unknown' in host)

@@ -1,5 +1,5 @@
-// Remembers on this host the agents on which a run has left something: a running step, or an old version.
-// A large cluster has too many to ask them all each time.
+// Keeps a local list of agents on which a run has left a running step or an old version. A large cluster has too many
+// agents to ask them all each time.
 import { z } from 'zod'
 import { because } from '../../base/errors.ts'
 import type { NodeName } from '../../plan/types.ts'
@@ -13,11 +13,11 @@ const watched = new HistoryFile(
   1024 * 1024,
 )
 
-/** Those that Mesos no longer lists may be among them. */
+/** Returns the watched agents, which may include some that Mesos no longer lists. */
 export const readWatchedAgents = async ({ file }: Pick<World, 'file'>): Promise<readonly NodeName[]> =>
   (await watched.read(process.env, file.cluster.name)).at(-1)?.agents ?? []
 
-/** Adds and removes agents. It is only a hint, so a failure is a warning. */
+/** Adds and removes agents. The list is only a hint, so a failure is just a warning. */
 export async function updateWatchedAgents(
   world: Pick<World, 'file'>,
   { add, remove = [] }: { readonly add: readonly NodeName[]; readonly remove?: readonly NodeName[] },

@@ -11,7 +11,10 @@ import { asRootOn, logOf, logsOf, restartOn } from '../dcos/units.ts'
 import { adviseOnMember } from '../ensemble/server.ts'
 import { serverState, WaitsForQuorum } from './zookeeper-server.ts'
 
-/** A disk is full below 1 MB. The unit does not start while the clock is not in sync (dcos/dcos#3594). */
+/**
+ * Looks for two causes: a disk with under 1 MB free, and a clock out of sync, which keeps the unit from starting
+ * (dcos/dcos#3594).
+ */
 export const hostCausesScript = `${sayFunction}
 say full "$(df -Pk ${dcosData} / | awk 'NR > 1 && $4 < 1024 { print $6; exit }')"
 say clock "$(timeout 5 ${logOf('zookeeper')} --quiet --no-pager --output=cat --since='2 minutes ago' 2>/dev/null |
@@ -19,7 +22,7 @@ say clock "$(timeout 5 ${logOf('zookeeper')} --quiet --no-pager --output=cat --s
 
 type Nodes = Pick<World, 'hosts' | 'file'>
 
-/** What to do if the host is at fault. Neither a restart nor a rebuild helps then. */
+/** Returns a suggestion if the host itself is at fault, in which case neither a restart nor a rebuild helps. */
 export async function adviseOnHost({ hosts }: Nodes, node: NodeName): Promise<string | undefined> {
   try {
     const host = await hosts.host(node)
@@ -34,14 +37,14 @@ export async function adviseOnHost({ hosts }: Nodes, node: NodeName): Promise<st
       `synchronize the clock of ${node}, and ZooKeeper starts by itself:  ${asRootOn([node], 'timedatectl set-ntp true')}`
     )
   } catch {
-    return undefined // Other checks say why the node can't be asked.
+    return undefined // Other checks report why the node can't be reached.
   }
 }
 
-/** Such a server answers at once; a frozen one was waited for already. */
+/** A server that is waiting for a quorum answers at once, and we have already waited for a frozen one. */
 const answerTimeoutMs = 2000
 
-/** Whether the server runs, and only lacks the others. */
+/** Returns true if the server is running and only lacks a quorum. */
 export const waitsForQuorum = (world: Nodes, node: NodeName): Promise<boolean> =>
   Promise.race([
     serverState(world, node).then(
@@ -51,7 +54,7 @@ export const waitsForQuorum = (world: Nodes, node: NodeName): Promise<boolean> =
     pause(answerTimeoutMs, false, { ref: false }),
   ])
 
-/** When two of three servers are down, the third is out of the quorum too. It must not be restarted. */
+/** Never suggests restarting a server that only lacks a quorum, like the third server when two of three are down. */
 export async function adviseOnZookeeper(world: Nodes, out: readonly NodeName[]): Promise<string> {
   const servers = await Promise.all(
     out.map(async node => {

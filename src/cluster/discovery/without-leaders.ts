@@ -1,4 +1,4 @@
-// Surveys a cluster for a backup while a leader or the bootstrap host can't be asked.
+// Collects the facts for a backup while a leader or the bootstrap host is unavailable.
 
 import { because, ifThere } from '../../base/errors.ts'
 import { UnexpectedAnswer } from '../../clients/http/service.ts'
@@ -20,7 +20,10 @@ export const wantsLogin = (error: unknown): boolean =>
     ? error.unasked.some(wantsLogin)
     : error instanceof UnexpectedAnswer && [401, 403].includes(error.status)
 
-/** Asks masters with a working ZooKeeper. @throws DcosctlError REFUSED if one can't answer */
+/**
+ * Uses only the masters with a working ZooKeeper.
+ * @throws DcosctlError REFUSED if one of them can't answer
+ */
 export async function surveyWithoutLeaders(whole: World) {
   const { world, unavailable } = await withoutUnavailableMasters(whole, 'zookeeper')
   const behindLogin: ('marathon' | 'metronome')[] = []
@@ -51,7 +54,10 @@ export async function surveyWithoutLeaders(whole: World) {
 
 const nothing = { holds: { from: {}, absent: [] }, hasMetronome: true }
 
-/** Without a leader, some things can't be backed up. `hasMetronome`: or the cluster has none. */
+/**
+ * Leaves out components that need a missing leader. `hasMetronome` is true if Metronome has a leader or is not
+ * installed.
+ */
 async function holdingsOf(
   world: World,
   ranks: ReadonlyMap<NodeName, readonly Leads[]>,

@@ -18,7 +18,10 @@ import { serverState, ZooKeeperDown } from './zookeeper-server.ts'
 const scriptTimeoutMs = 60_000
 const idleTimeoutMs = 60_000
 
-/** All masters, sorted as in an election; those that can't be read come last, with the reason. */
+/**
+ * Returns each master's epoch and last zxid, sorted as in a leader election. Masters that can't be read come last, with
+ * the reason.
+ */
 export async function membersAtRest(world: Pick<World, 'hosts' | 'file'>): Promise<readonly MemberOnDisk[]> {
   const members = await Promise.all(
     masterNames(world).map(async (name): Promise<MemberOnDisk> => {
@@ -32,10 +35,10 @@ export async function membersAtRest(world: Pick<World, 'hosts' | 'file'>): Promi
   return members.toSorted(compareForElection)
 }
 
-/** `unknown`: why so many servers can't be asked that they may be a quorum. */
+/** `unknown` holds the errors if enough servers to form a quorum can't be asked. */
 export type Quorum = 'serves' | 'none' | { readonly unknown: readonly unknown[] }
 
-/** Whether any server has a quorum. Does not wait for masters that are silent, if another one has. */
+/** Finds out whether any server has a quorum. Returns as soon as one has, without waiting for silent masters. */
 export async function lookForQuorum(world: Pick<World, 'hosts' | 'file'>): Promise<Quorum> {
   const asked = masterNames(world).map(async name => {
     const { mode } = await serverState(world, name)
@@ -79,7 +82,7 @@ async function memberAtRest(
   return { epoch: Number(said('currentEpoch')[0] ?? lastZxid >> 32n), lastZxid }
 }
 
-/** The newest log may be empty: then the one before it counts. */
+/** Returns the last zxid in the logs. The newest log may be empty, and then the one before it is read. */
 async function lastLogged(host: Host, server: ZookeeperServer, logs: readonly string[]): Promise<bigint | undefined> {
   for (const name of logs.toReversed()) {
     const stdout = await host.stream(inDataFolders(server, logScript), {
@@ -95,8 +98,8 @@ async function lastLogged(host: Host, server: ZookeeperServer, logs: readonly st
 }
 
 /**
- * Whether a transaction that no server has applied was committed: it was if a majority of logs have
- * it. Logs of a later epoch prove nothing, since a new leader may have undone it.
+ * Describes whether a transaction that no server has applied was committed, which it was if a majority of logs have it.
+ * Logs of a later epoch prove nothing, since a new leader may have undone it.
  */
 export async function committedAtRest(world: Pick<World, 'hosts' | 'file'>, zxid: bigint): Promise<string> {
   const all = listVoters(world).length

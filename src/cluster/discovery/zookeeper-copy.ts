@@ -12,7 +12,10 @@ import { inDataFolders } from './in-data-folders.ts'
 
 const idleTimeoutMs = 60_000
 
-/** Returns a tar. @param anyEpoch see `zookeeperCopyScript` */
+/**
+ * Returns the server's data files as a tar stream.
+ * @param anyEpoch see `zookeeperCopyScript`
+ */
 export async function hotCopy(
   world: Pick<World, 'hosts' | 'file'>,
   from: NodeName,
@@ -31,7 +34,7 @@ export async function hotCopy(
   return host.stream(inDataFolders(server, `anyEpoch=${anyEpoch ? 'yes' : ''}\n${zookeeperCopyScript}`), options)
 }
 
-/** @throws Failed beyond `maxBytes` */
+/** @throws OperationError if the archive is larger than `maxBytes` */
 export async function holdInMemory(tar: AsyncIterable<Uint8Array>, maxBytes: number): Promise<DataFiles> {
   const pieces: Uint8Array[] = []
   let bytes = 0

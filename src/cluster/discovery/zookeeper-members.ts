@@ -12,7 +12,9 @@ import { serverState } from './zookeeper-server.ts'
 type Hosts = Pick<World, 'hosts' | 'file'>
 type Seen = Awaited<ReturnType<typeof serverState>> | { readonly why: string; readonly stands: 'out' | 'unknown' }
 
-/** Asks the leader first: a follower in sync has by then everything the leader had. */
+/**
+ * Reads the leader's zxid before asking the followers again, so that a follower that is in sync has reached it by then.
+ */
 export async function zookeeperMembers(world: Hosts, names: readonly NodeName[]): Promise<readonly Member[]> {
   const seen = await Promise.all(names.map(async name => ({ name, state: await look(world, name) })))
   const leader = seen.map(({ state }) => state).find(state => 'mode' in state && leads(state.mode))

@@ -8,11 +8,14 @@ import { connectionOptions } from './zookeeper-session.ts'
 interface PipeOptions {
   /** The first server that answers is used. By default all masters are tried. */
   readonly masters?: readonly NodeName[]
-  /** Breaks the connection. */
+  /** Aborting this signal drops the connection. */
   readonly signal?: AbortSignal
 }
 
-/** Closes it when the work has ended. @throws NodeError, NoServer, AuthFailed */
+/**
+ * Runs `work` with a batch client, and closes the client afterwards.
+ * @throws NodeError, NoServer, AuthFailed
+ */
 export async function withPipe<T>(
   world: World,
   work: (pipe: BatchClient) => Promise<T>,

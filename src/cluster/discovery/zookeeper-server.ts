@@ -33,7 +33,7 @@ export const serverState = (world: Pick<World, 'hosts' | 'file'>, node: NodeName
     ({ mode }) => mode,
   )
 
-/** @throws as `serverState` */
+/** @throws the same errors as `fetchZookeeperState` */
 export const serverCounters = (world: Pick<World, 'hosts' | 'file'>, node: NodeName): Promise<Counters> =>
   logged({ kind: 'zk', node, purpose: 'mntr' }, () => asked(world, node, askMntr))
 
@@ -70,7 +70,7 @@ function named(node: NodeName, error: unknown): NodeError {
   })
 }
 
-/** The oldest version of the servers that answer: features it lacks can't be used. */
+/** Returns the oldest version among the servers that answer. Features that it lacks can't be used. */
 export async function oldestServer(world: World): Promise<string | undefined> {
   const answers = await Promise.allSettled(masterNames(world).map(name => serverState(world, name)))
   const versions = answers.flatMap(answer => (answer.status === 'fulfilled' ? (answer.value.version ?? []) : []))

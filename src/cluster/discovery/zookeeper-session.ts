@@ -24,7 +24,7 @@ export async function reachOne(world: World, masters: readonly NodeName[]): Prom
 export async function connectionOptions(world: World, masters: readonly NodeName[]) {
   await reachOne(world, masters)
   const { auth, sessionTimeout } = world.file.zookeeper
-  // An odd member may lack the lock, or the znodes that a restore compares with.
+  // Try diverged members last: they may lack the lock, or the znodes that a restore compares with.
   const inOrder = masters.toSorted((a, b) => Number(isKnownOdd(world, a)) - Number(isKnownOdd(world, b)))
   return {
     dial: inOrder.map(name => ({
@@ -39,7 +39,7 @@ export async function connectionOptions(world: World, masters: readonly NodeName
   }
 }
 
-/** @throws as `connectionOptions` */
+/** @throws NodeError if no master can be reached */
 export const sessionOptions = async (world: World): Promise<SessionOptions> => ({
   ...(await connectionOptions(world, masterNames(world))),
   clock: bootClock,
@@ -48,8 +48,9 @@ export const sessionOptions = async (world: World): Promise<SessionOptions> => (
 const portTimeoutMs = 5000
 
 /**
- * Opens a session. Callers take `NoServer` for a ZooKeeper that is down, and do without its lock.
- * @throws the way's error instead, if that fails to a master that runs, and those that can't be asked may be a quorum
+ * Opens a session. Callers take `NoServer` to mean that ZooKeeper is down, and go on without its lock.
+ * @throws the connection error instead, if the tunnel to a running master fails and the masters that we can't ask could
+ * form a quorum
  */
 export async function openUnlessCutOff<T>(world: World, open: (options: SessionOptions) => Promise<T>): Promise<T> {
   const options = await sessionOptions(world)
@@ -67,7 +68,7 @@ export async function openUnlessCutOff<T>(world: World, open: (options: SessionO
 }
 
 async function wayToPort(world: World, name: NodeName): Promise<'works' | 'no-login' | { readonly error: unknown }> {
-  // The session has just tried every master: who is not logged in by now is not waited for again.
+  // The session has just tried every master, so don't wait again for a login that has not succeeded.
   const host = await Promise.race([
     world.hosts.host(name).catch(() => undefined),
     pause(1000, undefined, { ref: false }),

@@ -1,4 +1,4 @@
-// Decides whether a machine is the member that the cluster file means, also while its server is stopped.
+// Verifies that a machine is the member named in the cluster file, even while its server is stopped.
 import { DcosctlError } from '../../base/errors.ts'
 import type { Host } from '../../clients/ssh/host.ts'
 import { isEveryAddress, isLoopbackHost, type ServerLine } from '../../formats/zookeeper/zoo-cfg.ts'
@@ -6,7 +6,7 @@ import { notes } from '../../plan/words.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { type Asker, lookAtMember, type MemberHost, UnreadableSettings } from './installation.ts'
 
-/** Empty if it is. */
+/** Returns how the machine differs from the expected member, or nothing if it matches. */
 function memberProblems(found: MemberHost, meant: EnsembleMember, all: readonly EnsembleMember[]): readonly string[] {
   const { myid, servers, addresses } = found
   const listed = all.filter(({ id }) => id !== undefined)
@@ -23,7 +23,7 @@ function memberProblems(found: MemberHost, meant: EnsembleMember, all: readonly 
   return notes(
     myid !== meant.id && `its myid is ${myid ?? 'missing'}, not ${meant.id ?? 'none'}`,
     (servers.length !== listed.length || !servers.every(isListed)) && `its members are ${its}, not ${ours}`,
-    // Staging and production may both call theirs zk1, zk2 and zk3.
+    // Compare the addresses too: staging and production may both name their members zk1, zk2 and zk3.
     addresses.length > 0 &&
       !addresses.includes(meant.address) &&
       `its address is ${addresses.join(' ')}, not ${meant.address}`,

@@ -14,21 +14,21 @@ import {
 import type { EnsembleMember } from '../config/schema.ts'
 import { type HostProcesses, processesScript, readProcesses, type ServerProcess } from './processes.ts'
 
-/** `login` while a password for sudo must not be sent yet. */
+/** The user to run the probes as. It is `login` while the sudo password must not be sent yet. */
 export type Asker = 'root' | 'login'
 
 export interface ServerSetup {
   readonly config: string
   readonly dynamicConfig: string | undefined
   readonly settings: ZooSettings
-  /** None for a standalone server. */
+  /** The `server.N` lines of the configuration. Empty for a standalone server. */
   readonly servers: readonly ServerLine[]
   readonly myid: number | undefined
   readonly dataDir: string
   readonly dataLogDir: string
-  /** Undefined if it has only a port for TLS. */
+  /** Undefined if the server has only a TLS port. */
   readonly clientPort: number | undefined
-  /** If it listens on one address alone. */
+  /** Set if the server listens on one address only. */
   readonly clientHost: string | undefined
 }
 
@@ -40,11 +40,14 @@ export const processesOn = async (host: Host, as: Asker): Promise<HostProcesses>
   readProcesses(await outputOf(host, 'looking for ZooKeeper', processesScript, { as, timeoutMs }))
 
 interface Source extends Pick<ServerProcess, 'user' | 'config'> {
-  /** Makes a path of the settings absolute. */
+  /** Makes a path from the settings absolute. */
   place(key: 'dataDir' | 'dataLogDir' | 'dynamicConfigFile', path: string): string
 }
 
-/** Files are read as the server's user, who chose their names. @throws UnreadableSettings */
+/**
+ * Reads the files as the server's user, because that user chose the paths.
+ * @throws UnreadableSettings
+ */
 async function readInstallation(host: Host, as: Asker, { user, config, place }: Source): Promise<ServerSetup> {
   const read = async (path: string): Promise<string> => {
     const options = {
@@ -88,13 +91,17 @@ export const installationOf = (host: Host, as: Asker, process: ServerProcess): P
 
 export interface MemberHost extends ServerSetup {
   readonly addresses: readonly string[]
-  /** Undefined while it is stopped. */
+  /** Undefined while the server is stopped. */
   readonly process: ServerProcess | undefined
-  /** Who runs it instead, as after `sudo zkServer.sh start`. */
+  /** Set if a different user runs the server, as after `sudo zkServer.sh start`. */
   readonly otherUser?: string | undefined
 }
 
-/** By its process, whose settings may have moved with an upgrade; while it is stopped, by the cluster file. @throws UnreadableSettings */
+/**
+ * Finds the member's settings through its running process, since an upgrade may have moved them. If it is stopped, uses
+ * the paths in the cluster file.
+ * @throws UnreadableSettings
+ */
 export async function lookAtMember(host: Host, member: EnsembleMember, as: Asker = 'root'): Promise<MemberHost> {
   const { addresses, processes } = await processesOn(host, as)
   const { runAs: user, config, dataDir, dataLogDir = dataDir } = member

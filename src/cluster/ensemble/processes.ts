@@ -3,10 +3,13 @@
 import { resolve } from 'node:path/posix'
 import { addressesCommand } from '../../base/addresses-command.ts'
 
-/** dcosctl's own unit for a server that has none. */
+/** Returns the name of the systemd unit that dcosctl creates for a server that has none. */
 export const standInUnit = (port: number): string => `dcosctl-zookeeper-${port}.service`
 
-/** `servers` prints their process ids: without shells that only mention the class, and without those in containers. */
+/**
+ * Defines the shell function `servers`, which prints the pids of ZooKeeper servers. It skips shells that only mention
+ * the class, and processes in containers.
+ */
 export const serversFunction = `
 servers() {
   for file in $(grep -lszxE 'org\\.apache\\.zookeeper\\.server\\.(quorum\\.QuorumPeerMain|ZooKeeperServerMain)' /proc/[0-9]*/cmdline); do
@@ -17,7 +20,10 @@ servers() {
 }
 `
 
-/** The host's addresses, then a line for each server. Any user can start a process that looks like one: each field is base64. */
+/**
+ * Prints the host's addresses, then a line per server. Each field is base64, because any user can start a process that
+ * looks like a server.
+ */
 export const processesScript = `${serversFunction}
 field() { printf ' %s' "$(head -c 262144 | base64 -w 0)"; }
 echo $(${addressesCommand})
@@ -38,12 +44,12 @@ export interface ServerProcess {
   readonly pid: number
   readonly user: string
   readonly command: readonly string[]
-  /** Relative paths in its settings begin here. */
+  /** The process's working directory, which is the base for relative paths in its settings. */
   readonly folder: string
   readonly config: string
-  /** Only one that runs nothing but this server. */
+  /** The server's systemd unit, if that unit runs nothing else. */
   readonly unit: string | undefined
-  /** A program such as supervisord, which would start it again. */
+  /** A parent program such as supervisord that would restart the server. */
   readonly supervisor: string | undefined
 }
 
@@ -58,7 +64,7 @@ export function readProcesses(output: string): HostProcesses {
 }
 
 const launchers = /^(systemd|init|tini|(ba|da|z|k)?sh|su|sudo|runuser|.*\.sh|)$/
-/** They start whatever people put into them. */
+/** Units that run arbitrary programs, and so don't count as the server's own. */
 const sharedUnits = /^(rc-local\.|cloud-|user@|dcosctl-)/
 
 function readProcess(line: string): readonly ServerProcess[] {
@@ -70,7 +76,8 @@ function readProcess(line: string): readonly ServerProcess[] {
   const command = words.replace(/\0$/, '').split('\0')
   const main = /^MainPID=(\d+)/m.exec(shown)?.[1]
   const isLaunched = parent === '1' || launchers.test(starter)
-  // systemd knows no main process of an init script. A transient unit is gone once it has stopped.
+  // Match the unit's name too, since systemd knows no main pid for an init script. A transient unit doesn't count: it
+  // is gone once stopped.
   const runsIt = main === pid || (main === parent && isLaunched) || /zookeeper|zk/i.test(unit)
   const isOwn = runsIt && !sharedUnits.test(unit) && !shown.includes('Transient=yes')
   const folder = cwd || '/'
@@ -87,6 +94,6 @@ function readProcess(line: string): readonly ServerProcess[] {
   ]
 }
 
-/** The value of `-DNAME=…`; the last one wins. */
+/** Returns the value of `-DNAME=…` on the command line. The last occurrence wins. */
 export const javaProperty = ({ command }: Pick<ServerProcess, 'command'>, name: string): string | undefined =>
   command.findLast(word => word.startsWith(`-D${name}=`))?.slice(`-D${name}=`.length)

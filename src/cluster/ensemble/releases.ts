@@ -3,11 +3,11 @@
 interface Fault {
   readonly issue: number
   readonly says: string
-  /** From the first release that has it, up to the one that fixed it. */
+  /** Each range runs from the first affected release up to, but not including, the one with the fix. */
   readonly ranges: readonly (readonly [from: string, fixed: string])[]
 }
 
-/** The worst first. */
+/** Sorted by severity, worst first. */
 const faults: readonly Fault[] = [
   { issue: 4925, says: 'loses committed data if a stale follower comes to lead', ranges: [['3.9.3', '3.9.4']] },
   {
@@ -38,12 +38,12 @@ const faults: readonly Fault[] = [
   { issue: 2960, says: 'swaps dataDir and dataLogDir', ranges: [['3.4.11', '3.4.12']] },
 ]
 
-/** Within its line, an upgrade needs no other change. */
+/** A recommended release for each series. An upgrade within a series needs no other change. */
 const goodReleases: readonly string[] = ['3.4.14', '3.5.10', '3.6.4', '3.8.6', '3.9.5']
 
 const isOlder = (a: string, b: string): boolean => a.localeCompare(b, 'en', { numeric: true }) < 0
 
-/** Undefined if nothing is known against it. */
+/** Describes a known data-loss bug of this version, or returns undefined if there is none. */
 export function complainOfRelease(version: string): string | undefined {
   const fault = faults.find(({ ranges }) =>
     ranges.some(([from, fixed]) => !isOlder(version, from) && isOlder(version, fixed)),

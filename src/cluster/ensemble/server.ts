@@ -1,4 +1,4 @@
-// How the server of a member is stopped and started, and where its data lies. Pure.
+// Describes how a member's server is stopped and started, and where its data is. Pure.
 import type { ZookeeperServer } from '../../plan/facts/zookeeper-server.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { type ServerProcess, standInUnit } from './processes.ts'
@@ -8,14 +8,14 @@ export function zookeeperOfMember(member: EnsembleMember): ZookeeperServer {
   return { unit, owner: runAs, port, loopback, dataDir, dataLogDir, root: dataDir, logRoot: dataLogDir }
 }
 
-/** Why a restore could not stop this process in the way that the cluster file says. */
+/** Returns why a restore can't stop this process the way the cluster file says, or undefined if it can. */
 export function whyNotStoppable({ unit }: EnsembleMember, process: ServerProcess): string | undefined {
   if (process.supervisor !== undefined) return `${process.supervisor} runs ZooKeeper, and would start it again at once`
   if (process.unit === unit) return undefined
   return `ZooKeeper runs in ${process.unit ?? 'no unit'}, and the cluster file names ${unit ?? 'none'}`
 }
 
-/** What to do about a server that does not answer. */
+/** Returns a suggestion for a server that does not answer. */
 export function adviseOnMember({ name, unit, runAs }: EnsembleMember): string {
   if (unit === undefined) return `read the log of ZooKeeper on ${name}, and start it there as ${runAs}`
   return `see why ZooKeeper is down on ${name}, and restart it:  dcosctl node exec ${name} --sudo -- 'journalctl -u ${unit} -n 20; systemctl restart --no-block ${unit}'`

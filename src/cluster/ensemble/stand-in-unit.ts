@@ -8,10 +8,12 @@ import { quote } from '../../clients/ssh/quote.ts'
 import type { EnsembleMember } from '../config/schema.ts'
 import { serversFunction, standInUnit } from './processes.ts'
 
-/** Written, read and run by the server's user alone: the command and its variables may hold passwords. */
+/**
+ * Only the server's user writes, reads and runs this file, because the command and its variables may hold passwords.
+ */
 export const startFileOf = ({ dataDir }: EnsembleMember): string => `${dataDir}/.dcosctl-start`
 
-/** `$config` and `$dataDir` are set. zkServer.sh finds its server by the pid file. */
+/** Needs `$config` and `$dataDir`. Updates the pid file, which zkServer.sh uses to find its server. */
 const waitOrStart = `${serversFunction}
 for pid in $(servers); do
   (cd /proc/$pid/cwd && [ "$(tr '\\0' '\\n' </proc/$pid/cmdline | tail -n 1)" -ef "$config" ]) 2>/dev/null || continue
@@ -21,7 +23,10 @@ for pid in $(servers); do
 done
 [ ! -e "$dataDir/zookeeper_server.pid" ] || printf %s $$ >"$dataDir/zookeeper_server.pid"`
 
-/** `$1` unit, `$2` user, `$3` dataDir, `$4` start file, `$5` its beginning, `$6` pid or nothing, `$7` command or nothing. */
+/**
+ * Arguments: `$1` unit, `$2` user, `$3` dataDir, `$4` start file, `$5` the start file's first part, `$6` pid
+ * (optional), `$7` start command (optional).
+ */
 const script = `${switchUserFunctions}
 set -eu
 unit=$1 file=$4 pid=$6 start=$7
@@ -51,7 +56,10 @@ sync
 systemctl daemon-reload
 [ -z "$pid" ] || systemctl start "$unit"`
 
-/** The server keeps running. Can be repeated. @throws ScriptFailed */
+/**
+ * Installs the unit without stopping the server. Safe to repeat.
+ * @throws ScriptFailed
+ */
 export async function installStandInUnit(
   host: Host,
   member: EnsembleMember,

@@ -12,19 +12,19 @@ interface DataDisk {
 }
 
 export interface MemberUpkeep {
-  /** Of dataDir, then of dataLogDir. */
+  /** The disk of dataDir, then the disk of dataLogDir. */
   readonly disks: readonly DataDisk[]
   readonly snapshots: number
-  /** Of the newest snapshot. */
+  /** The size of the newest snapshot. */
   readonly snapshotBytes: number
-  /** What keeps a restore from replacing its data, with what to do. */
+  /** A folder problem that would keep a restore from replacing the data, with a suggested fix. */
   readonly badFolder: string | undefined
   readonly isPurgedByCron: boolean
-  /** By how many milliseconds its clock is ahead of ours, at least and at most: the answer takes time. */
+  /** The milliseconds by which the member's clock is ahead of ours. It is a range because the request takes time. */
   readonly ahead: { readonly least: number; readonly most: number }
 }
 
-/** `$1` the server's user, then its two folders. */
+/** Arguments: the server's user, its dataDir and its dataLogDir. */
 const script = `${rootFolderFunctions}
 user=$1
 shift

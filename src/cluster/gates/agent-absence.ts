@@ -1,4 +1,4 @@
-// Remembers how long each agent has been unreachable, to show when Mesos gives it up.
+// Tracks how long each agent has been unreachable, to show when Mesos will give up on it.
 
 import type { NodeName } from '../../plan/types.ts'
 import { seconds } from '../config/time-limits.ts'
@@ -12,7 +12,7 @@ const memory = (world: World): Map<NodeName, number> => {
   return known
 }
 
-/** Seconds since this process first saw it unreachable. */
+/** Returns the seconds since this process first saw the agent unreachable. */
 function secondsUnavailable(world: World, node: NodeName): number {
   const known = memory(world)
   const now = performance.now()
@@ -23,13 +23,13 @@ function secondsUnavailable(world: World, node: NodeName): number {
 
 export const clearAbsence = (world: World, node: NodeName): void => void memory(world).delete(node)
 
-/** Agents unreachable for too long: until they are back, no other agent may go down. */
+/** Returns the agents that have been unreachable for too long. Until they are back, no other agent may go down. */
 export function absentTooLong(world: World): readonly NodeName[] {
   const limit = seconds(world.file.thresholds.agentAlarmAfter)
   return [...memory(world).keys()].filter(node => secondsUnavailable(world, node) >= limit)
 }
 
-/** In steps of a minute, so that a waiting gate does not print something new every time. */
+/** Uses whole minutes, so that a waiting gate does not print a new text on every poll. */
 export function sayUnavailable(world: World, node: NodeName): string {
   const limit = Math.round(seconds(world.file.thresholds.agentUnreachableAfter) / 60)
   const away = secondsUnavailable(world, node)

@@ -3,7 +3,10 @@ import { isAwaited } from '../../clients/mesos/agents.ts'
 import { readAgents } from '../discovery/mesos-leader.ts'
 import type { Ask } from './checker.ts'
 
-/** If it is marked gone before, no framework learns that its tasks have ended, and none replaces them (MESOS-9739). */
+/**
+ * If an agent is marked gone while Mesos still waits for it, no framework learns that its tasks have ended, so none
+ * replaces them (MESOS-9739).
+ */
 export const agentNotAwaited: Ask<'agent-not-awaited'> = async ({ id }, world) => {
   const wanted = 'unreachable, ten minutes after the change of leader'
   const { agents } = await readAgents(world)

@@ -19,7 +19,7 @@ export const agentRegistered: Ask<'agent-registered'> = async ({ node, id }, wor
     }
   }
   clearAbsence(world, node)
-  // Of a drained agent Mesos doesn't say whether it runs; the node's own checks do.
+  // Mesos doesn't say whether a drained agent is running. The node's own checks cover that.
   if (found.id === id) return { well: true, saw: `${found.standing}, ${id}`, wanted }
   return {
     well: false,

@@ -41,7 +41,7 @@ function whatIsLeft(node: NodeName, tasks: readonly MesosTask[]): { readonly saw
       remedy: `start the scheduler of ${schedulers} again`,
     }
   }
-  // As after the removal of a framework: Mesos then notices only when the agent registers again.
+  // This happens after a framework is removed: Mesos then ends the drain only when the agent registers again.
   return {
     saw: `no task is left on ${node}, but Mesos still calls it draining`,
     remedy: `restart its agent:  dcosctl node exec ${node} --sudo -- systemctl restart '${units.agent}*'`,

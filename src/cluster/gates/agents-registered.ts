@@ -1,4 +1,4 @@
-// Checks that all known agents are registered with the leading master and active, but for those that somebody drained.
+// Checks that all known agents, except drained ones, are registered with the leading master and active.
 
 import { listSome } from '../../base/text/list-some.ts'
 import { isDeactivated, sayDeactivated } from '../../plan/facts/agent-standing.ts'
@@ -27,7 +27,7 @@ export const agentsRegistered: Ask<'agents-registered'> = async (
     name !== undefined && (excused?.dropped.has(name) || excused?.held.has(name))
   const { agents, unreachable } = await readAgents(world)
   const unseen = unreachable > 0 ? await unreachableAgents(world) : []
-  // Whoever drains an agent may switch it off: then Mesos gives up on it as well.
+  // A drained agent may have been switched off on purpose, and Mesos then lists it as unreachable.
   const off = unseen.filter(({ deactivated }) => deactivated)
   const lost = unseen.filter(agent => !agent.deactivated && !isExcused(nodeOf(agent)))
   const named = [
@@ -61,10 +61,10 @@ export const agentsRegistered: Ask<'agents-registered'> = async (
   return { well: false, saw: said.join('; '), wanted: none, ...(remedy && { remedy }) }
 }
 
-/** Undefined if nobody knows where it ran. */
+/** Returns the agent's node, or undefined if its host is unknown. */
 const nodeOf = ({ host }: UnreachableAgent): NodeName | undefined => ('node' in host ? host.node : undefined)
 
-/** Agents with a name in the cluster file; others go by their name in Mesos. */
+/** Returns the agents that have a name in the cluster file. Other agents are known only from Mesos. */
 const namedAgents = (world: World): readonly NodeName[] =>
   Object.entries(world.file.nodes).flatMap(([address, { name }]) =>
     name ? [nameOfAgent(world, { address, id: address })] : [],

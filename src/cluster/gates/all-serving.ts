@@ -12,7 +12,7 @@ export const allServing: Ask<'all-serving'> = async ({ masters }, world) => {
   const wanted = `${masters.length} of ${masters.length} serving, one leader`
   const [rows, rolling] = await firstThatAnswers(masters, async node => {
     const service = serviceOn(world, node, 'exhibitor')
-    // One after the other: the same failure then has the same words each time.
+    // Ask in sequence, so that the same failure gives the same message each time.
     const status = await clusterStatus(service)
     return [status, await rollInProgress(service)] as const
   })
@@ -35,7 +35,7 @@ export const allServing: Ask<'all-serving'> = async ({ masters }, world) => {
   )
   const details = [...others.map(({ says }) => says), ...(leaders === 1 ? [] : [`${leaders} leaders`])]
   if (rows.length !== masters.length) details.push(`${exhibitor.says} knows ${rows.length} servers`)
-  // A restart would begin the minute anew.
+  // Suggest a restart only for servers that are really down: it would start Exhibitor's one-minute delay over.
   const down = others.filter(({ serves }) => !serves).map(({ node }) => node)
   const remedy =
     down.length > 0 ? await adviseOnZookeeper(world, down) : others[0] && `wait a minute: ${exhibitor.says} looks again`
@@ -47,7 +47,10 @@ export const allServing: Ask<'all-serving'> = async ({ masters }, world) => {
   }
 }
 
-/** Exhibitor looks at its server every 30 s (dcos/dcos start_exhibitor.py, check-ms): after a start, the server knows better. */
+/**
+ * Asks ZooKeeper itself, because Exhibitor polls it only every 30 s (dcos/dcos start_exhibitor.py, check-ms) and so
+ * lags after a start.
+ */
 async function askItself(world: World, node: NodeName, { description }: ExhibitorRow) {
   const serves = await serverState(world, node).then(
     ({ mode }) => mode !== 'read-only',

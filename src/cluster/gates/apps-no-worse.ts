@@ -8,14 +8,14 @@ import { sharedAnswer } from '../discovery/shared-answer.ts'
 import { baselineOf } from '../discovery/survey.ts'
 import type { Ask } from './checker.ts'
 
-/** All agents whose turn it is ask for this list, which may be long. */
+/** Cached, because every agent in progress needs this list, which may be long. */
 const appsAt = sharedAnswer(apps, 2000, 'marathon')
 
 export const appsNoWorse: Ask<'apps-no-worse'> = async ({ node, baseline }, world) => {
   const wanted = 'no app lacks more tasks than before'
   const { agents } = await readAgents(world)
   const agent = agents.find(each => nameOfAgent(world, each) === node)
-  // Apps may lack what ran there: they get it back by what follows.
+  // Apps may be missing the tasks of this agent. The following steps bring it back, so don't block them.
   if (!agent || agent.standing === 'not active')
     return { well: true, saw: `not compared: ${node} is down and has to come back first`, wanted }
   const { node: leader } = await leadingMarathon(world)

@@ -14,7 +14,7 @@ export const asBefore: Ask<'as-before'> = async ({ baseline }, world, _signal, _
   const now = await apps(marathon)
   const worse: string[] = []
   const deleted: string[] = []
-  // One that somebody drained meanwhile is not lost.
+  // An agent that was drained in the meantime does not count as lost.
   const known = agents.filter(({ standing }) => standing !== 'not active')
   const ids = new Map(known.map(agent => [nameOfAgent(world, agent), agent.id]))
   const planned = baseline.agents.filter(({ node }) => !excused?.dropped.has(node))
@@ -34,7 +34,7 @@ export const asBefore: Ask<'as-before'> = async ({ baseline }, world, _signal, _
   }
   if (worse.length + deleted.length === 0)
     return { well: true, saw: `agents: ${planned.length}, apps: ${baseline.apps.length}`, wanted }
-  // No app comes back by waiting, and while the run holds the lock nobody can restore it.
+  // Waiting won't bring back a deleted app, and nobody can restore it while this run holds the lock.
   const remedy = worse.length === 0 ? goOnWithout : 'see the whole cluster:  dcosctl status'
   const saw = listSome([...worse, ...deleted.map(id => `app ${id} is gone`)], '; ')
   return { well: false, saw, wanted, remedy, ...(deleted.length > 0 && { deleted }) }

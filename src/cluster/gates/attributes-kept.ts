@@ -14,7 +14,7 @@ const scriptTimeoutMs = 30_000
 export const attributesKept: Ask<'attributes-kept'> = async ({ node, version, reinstalls }, world) => {
   const wanted = 'the attributes and resources that it has now'
   const flags = await ifThere(mesosFlags(serviceOn(world, node, 'agent')), error => error instanceof PortClosed)
-  // An agent that is down already may be started again by what follows.
+  // Pass if the agent is already down, since the following steps may start it again.
   if (!flags) return { well: true, saw: `not compared: the agent on ${node} is not running`, wanted }
   const said = await askAsRoot(world, node, agentSettingsScript, {
     purpose: "reading the agent's settings",

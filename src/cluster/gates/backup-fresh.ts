@@ -1,4 +1,4 @@
-// Checks that there is a good backup that is recent enough. In a run, that is the run's own, or a later one.
+// Checks that a good backup is recent enough. During a run, it must be the run's own backup or a later one.
 
 import type { Verdict } from '../../plan/types.ts'
 import type { AssessedBackup, Catalog } from '../../store/catalog.ts'
@@ -10,7 +10,7 @@ import { backupTime } from '../discovery/backup-time.ts'
 import { catalogOf } from '../discovery/newest-backup.ts'
 import type { Ask } from './checker.ts'
 
-/** If the clocks of two machines differ by more, they can't tell a backup's age. */
+/** If two machines' clocks differ by more than this, the age of a backup can't be determined. */
 const maxSkewSeconds = 300
 
 export const backupFresh: Ask<'backup-fresh'> = async ({ atMost }, world, _signal, _again, state) =>
@@ -25,7 +25,7 @@ async function judgeNewest(world: World, atMostSeconds: number): Promise<Verdict
   return judgeAge(found ?? none, atMostSeconds, new Date())
 }
 
-/** A run that has paused for long goes on with a backup that you took meanwhile, but never with an earlier one. */
+/** After a long pause, a run accepts a backup taken in the meantime, but never one from before its own. */
 async function judgeOwnBackup(world: World, backup: string, atMostSeconds: number): Promise<Verdict> {
   const now = await backupTime(world)
   const catalog = await catalogOf(world, { now })
@@ -37,7 +37,10 @@ async function judgeOwnBackup(world: World, backup: string, atMostSeconds: numbe
   return isLater ? judgeAge(newest, atMostSeconds, now) : verdict
 }
 
-/** Returns why it does not count. One that the store dates otherwise still restores: `backup` reports that afterwards. */
+/**
+ * Returns the run's backup, or why it does not count. A backup that the store dates differently still counts, since it
+ * can be restored; `backup` reports the mismatch afterwards.
+ */
 async function findOwn(catalog: Catalog, backup: string, hasKey: boolean): Promise<AssessedBackup | string> {
   const entry = await catalog.get(backup)
   if (!entry || entry.is === 'foreign') return `${backup} is not in the store`
@@ -48,11 +51,11 @@ async function findOwn(catalog: Catalog, backup: string, hasKey: boolean): Promi
   return `${backup}: ${problem?.why}`
 }
 
-/** Without a usable key, our backups are unsigned. */
+/** Accepts an unsigned backup if we have no usable key, since ours are then unsigned. */
 const isOursUnsigned = ({ problem, manifest }: AssessedBackup, hasKey: boolean): boolean =>
   !hasKey && problem?.kind === 'untrusted' && manifest.levels.stored
 
-/** @param found or why there is none */
+/** @param found the backup, or the reason why there is none */
 function judgeAge(found: AssessedBackup | string, atMostSeconds: number, now: Date): Verdict {
   const wanted = `a verified backup at most ${sayDuration(atMostSeconds)} old`
   const remedy = 'take a backup:  dcosctl backup'

@@ -10,7 +10,7 @@ import { count, everyNode } from './every-node.ts'
 
 export const databasesHealthy: Ask<'databases-healthy'> = ({ masters }, world) => {
   const members = world.file.masters.filter(({ name }) => masters.includes(name))
-  // While a master is left out, its copies may be missing.
+  // Require all replicas only if all masters are checked, since those of an excluded master may be missing.
   const wantsAllCopies = members.length === world.file.masters.length
   const words = {
     well: `on ${count(masters, 'master')}`,

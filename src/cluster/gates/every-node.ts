@@ -1,4 +1,4 @@
-// Asks several nodes the same question at once, and combines the answers into one result.
+// Runs one check on several nodes at once, and combines the results into one verdict.
 
 import { because, remedyOf } from '../../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
@@ -6,7 +6,7 @@ import { counted, listSome } from '../../base/text/list-some.ts'
 import type { NodeName, Verdict } from '../../plan/types.ts'
 import { provesDown } from '../discovery/outage.ts'
 
-/** What is wrong, in a few words; undefined if healthy. */
+/** A short description of the problem, or undefined if the node is healthy. */
 type Complaint = string | undefined
 
 /** A node that can't be asked counts as unhealthy, with the reason. */
@@ -36,6 +36,6 @@ export async function everyNode(
   return { well: false, ...unknown, saw, wanted: words.wanted, ...(remedy && { remedy }) }
 }
 
-/** `3 of 3 masters` */
+/** Returns text like `3 of 3 masters`. */
 export const count = (nodes: readonly NodeName[], noun: string): string =>
   `${nodes.length} of ${counted(nodes.length, noun)}`

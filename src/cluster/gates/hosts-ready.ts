@@ -63,7 +63,7 @@ async function complaintsOf(world: World, node: NodeName, isMaster: boolean): Pr
     const isError = typeof complaint === 'string'
     return [{ isError, says: `has a problem with its ${what}: ${isError ? complaint : complaint.says}` }]
   })
-  // It could come while another master is down for its upgrade.
+  // A scheduled reboot could hit this master while another one is down for its upgrade.
   const reboots = (isMaster ? host.reboots : []).map(reboot => ({
     isError: true,
     says: formatScheduledReboot(reboot),
@@ -73,6 +73,6 @@ async function complaintsOf(world: World, node: NodeName, isMaster: boolean): Pr
   return [...reboots, ...steps, ...complaints]
 }
 
-/** Agents that come back get no overlay network without it. */
+/** Without a recovered overlay log, returning agents get no overlay network. */
 const complainOfOverlay = async (world: World, master: NodeName): Promise<Complaint> =>
   overlayLogRecovered(await masterMetrics(serviceOn(world, master, 'mesos'))) === 0 ? 'not recovered' : undefined

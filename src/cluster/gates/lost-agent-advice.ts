@@ -8,11 +8,11 @@ import { askNode } from '../discovery/node.ts'
 import { findRunningSteps } from '../discovery/running-steps.ts'
 import type { AgentHost, UnreachableAgent } from '../discovery/unreachable-agents.ts'
 
-/** Logging in to a host that is off takes long, and gates ask every few seconds. */
+/** The number is limited because a login to a host that is off takes long, and gates poll every few seconds. */
 const maxAsked = 10
 const timeoutMs = 10_000
 
-/** Returns what to do about the first such agent. A host that can't be asked is left out. */
+/** Returns a suggestion for the first agent that an upgrade left down. Skips hosts that can't be reached. */
 export async function adviseOnLostAgents(world: World, lost: readonly UnreachableAgent[]): Promise<string | undefined> {
   const hosts = lost.flatMap(({ host, newId }) => ('node' in host && !newId ? [host] : [])).slice(0, maxAsked)
   const advice = await Promise.all(

@@ -13,7 +13,7 @@ import type { Ask } from './checker.ts'
 export const memberIsFilled: Ask<'member-is-filled'> = async ({ node, others }, world) => {
   const members = await zookeeperMembers(world, [node, ...others])
   const leader = members.find(({ stands }) => stands === 'leads')?.name
-  // The members of an ensemble show their ids at login, and may refuse `mntr`.
+  // Skip these checks for an ensemble: its members' ids are verified at login, and they may refuse `mntr`.
   const ofMaster = async () =>
     isEnsemble(world) ? undefined : ((await idProblem(world, node, others)) ?? missingFollowers(world, leader, others))
   const trouble = troubleAmong(members) ?? (await ofMaster()) ?? (await findOtherData(world, node, others))
@@ -29,7 +29,7 @@ async function findOtherData(world: World, node: string, others: readonly string
   return findOddMembers(compared).includes(node) ? formatDisagreement(compared) : undefined
 }
 
-/** The number of followers that receive new writes from the leader. */
+/** Returns a problem if too few followers receive new writes from the leader. */
 async function missingFollowers(
   world: World,
   leader: string | undefined,

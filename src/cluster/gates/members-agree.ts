@@ -1,4 +1,4 @@
-// Objects to taking a ZooKeeper member down while those that stay up have different data.
+// Blocks taking a ZooKeeper member down while the remaining members have different data.
 
 import { afterAbandoning } from '../../plan/abandon-advice.ts'
 import {
@@ -13,9 +13,9 @@ import type { World } from '../context/world.ts'
 import { type ComparedMembers, compareMembers } from '../discovery/compare-members.ts'
 
 /**
- * Returns the disagreement that forbids it: any of the others may lead next. What can't be compared
- * forbids nothing, and a member that is down already may always be repaired.
- * @param purpose an odd member may be rebuilt beside another odd one, unless it would copy from that
+ * Returns a disagreement among the other members, which blocks taking `node` down because any of them may lead next.
+ * Members that can't be compared don't block, and a member that is already down may always be repaired.
+ * @param purpose a diverged member may be rebuilt while another one is diverged too, unless it would copy from that one
  */
 export async function findDisagreementWithout(
   world: World,
@@ -23,7 +23,7 @@ export async function findDisagreementWithout(
   others: readonly NodeName[],
   purpose: 'restart' | 'rebuild',
 ): Promise<ComparedMembers | undefined> {
-  // The node is asked only then: it may be switched off.
+  // Compare the others first, and ask `node` only if they disagree: it may be switched off.
   const ofOthers = others.length < 2 ? undefined : await compareMembers(world, others)
   if (!ofOthers || !disagree(ofOthers)) return undefined
   const all = await compareMembers(world, [...others, node].toSorted(compareNames))
@@ -34,7 +34,7 @@ export async function findDisagreementWithout(
   return isCure ? undefined : all
 }
 
-/** Returns the verdict of a gate if `findDisagreementWithout` finds one. */
+/** Returns a failing gate verdict if `findBlockingDisagreement` finds a disagreement. */
 export async function objectToDisagreement(
   ...asked: Parameters<typeof findDisagreementWithout>
 ): Promise<Verdict | undefined> {
@@ -44,7 +44,7 @@ export async function objectToDisagreement(
       well: false,
       saw: `ZooKeeper: ${formatDisagreement(found)}`,
       wanted: 'the same data on all that stay up',
-      // A paused run keeps the lock that a restore needs.
+      // Suggest abandoning the run first, because a paused run keeps the lock that a restore needs.
       remedy: afterAbandoning(adviseOnDisagreement(found, found.leader)),
     }
   )

@@ -6,7 +6,7 @@ import { someAgents } from '../discovery/some-agents.ts'
 import { readWatchedAgents } from '../discovery/watched-agents.ts'
 import type { Ask } from './checker.ts'
 
-/** An agent that can't be asked does not stop it: it may be the next one to be reinstalled. */
+/** An unreachable agent does not fail the check, since it may be the next one to be reinstalled. */
 export const noRunningStep: Ask<'no-running-step'> = async ({ except }, world) => {
   const [{ agents }, watched] = await Promise.all([someAgents(world), readWatchedAgents(world)])
   const active = agents.flatMap(({ name, standing }) => (standing === 'active' ? [name] : []))

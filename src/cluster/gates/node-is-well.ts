@@ -27,7 +27,7 @@ export const nodeIsWell: Ask<'node-is-well'> = async ({ node, role, version, pac
     wrong.push(...failedChecks(ran.stdout))
     if (!hasChecks(ran.stdout)) passed = 'this release has no checks of its own'
   }
-  // A script of an abandoned upgrade may have ended since the plan was made. No waiting undoes that.
+  // The script of an abandoned upgrade may have changed the version since the plan was made. Waiting won't fix that.
   const hasOtherVersion = said.version !== undefined && said.version !== version && !said.brokenSwap
   const remedy = isDown
     ? restartOn(node, unit)

@@ -16,7 +16,7 @@ export const oneVersion: Ask<'one-version'> = async (check, world, _signal, _aga
   return (await compareVersions({ ...check, nodes }, world)).verdict
 }
 
-/** `versions`: how many there are; 0 if a node could not say its own. */
+/** Returns the verdict and the number of distinct `versions`, which is 0 if a node could not report its own. */
 export async function compareVersions(
   { nodes, version }: Pick<Extract<Check, { ask: 'one-version' }>, 'nodes' | 'version'>,
   world: World,

@@ -12,8 +12,8 @@ import { registrarRecovered } from './registrar-recovered.ts'
 import { zookeeperQuorum } from './zookeeper-quorum.ts'
 
 /**
- * Before the first try it also asks the master that goes down: if it is unhealthy already, this is the wrong time.
- * A later try may be what starts it again, so only the others count.
+ * Before the step's first attempt, this also checks the master that will go down, and fails if it is already unhealthy.
+ * On a retry only the others count, since the retry may be what starts that master again.
  */
 export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, world, signal, again = false) => {
   const wanted = 'all other masters healthy'
@@ -29,7 +29,7 @@ export const othersAreWell: Ask<'others-are-well'> = async ({ node, others }, wo
     troublesOf(node, others, world, signal),
     objectToRunningSteps(world, others, 'fail'),
   ])
-  // It may stop its master at any moment, or be why that is unhealthy.
+  // Report a running step first: it may stop its master at any moment, or be the reason why that master is unhealthy.
   if (steps && !steps.unknown) return steps
   const all = [node, ...others]
   const ofAll = again
@@ -60,7 +60,7 @@ const sayHealthy = (others: readonly NodeName[]): string =>
     ? 'there is no other master'
     : `${others.join(' and ')} ${others.length === 1 ? 'is' : 'are'} healthy`
 
-/** The node itself may lead the quorum of the others, or be down. */
+/** Checks only the others. The node itself may be their leader, or be down. */
 async function troublesOf(
   node: NodeName,
   others: readonly NodeName[],

@@ -15,7 +15,10 @@ export const serviceAnswers: Ask<'service-answers'> = async ({ node, service, an
   return { well: false, saw, wanted, remedy: answers ? 'find the cause:  dcosctl status' : safely }
 }
 
-/** Undefined if it answers. @throws if the node can't be asked */
+/**
+ * Returns why the service does not answer, or undefined if it does.
+ * @throws if the node can't be reached
+ */
 async function silenceOf(world: World, node: NodeName, service: OneService): Promise<string | undefined> {
   await world.hosts.host(node)
   try {

@@ -13,7 +13,7 @@ export const zookeeperAtRest: Ask<'zookeeper-at-rest'> = async ({ masters }, wor
   if (quorum === 'serves') {
     return { well: false, saw: 'ZooKeeper has a quorum again', wanted, remedy: 'take a normal backup:  dcosctl backup' }
   }
-  // Masters that are off explain themselves, but one server at least has to show that it does not serve.
+  // Masters that are switched off are fine, but at least one server must be seen not to serve.
   if (quorum !== 'none' && (quorum.unknown.length === masterNames(world).length || !quorum.unknown.every(isOutage))) {
     const saw = `ZooKeeper can't be asked: ${[...new Set(quorum.unknown.map(because))].join('; ')}`
     return { well: false, unknown: true, saw, wanted, remedy: 'make a master reachable by SSH' }

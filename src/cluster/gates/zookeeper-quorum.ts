@@ -39,7 +39,8 @@ export const zookeeperQuorum: Ask<'zookeeper-quorum'> = async (
     const observing = observers.map(({ name }) => `, ${name} observes`).join('')
     return { well: true, saw: `${leaders[0]?.name} leads, ${followers.length} follow${observing}`, wanted }
   }
-  // A server without a leader does not say that it follows.
+  // A server reports `follower` only while it has a leader, so the leader must be one of the masters that we did not
+  // ask.
   if (out.length === 0 && leaders.length === 0 && unreached.length > 0) {
     const saw = `${followers.map(({ name }) => name).join(', ')} in the quorum; their leader can't be reached`
     return { well: true, saw, wanted }

@@ -23,17 +23,17 @@ import { raiseTokenTo } from './zookeeper/token.ts'
 
 export interface AcquiredLock {
   readonly hold: Hold
-  /** `waits`: the run is paused and keeps the lock. */
+  /** Pass `waits` if the run is only paused, so that it keeps the lock. */
   release(how: 'ended' | 'waits'): Promise<void>
 }
 
-/** For a run that asks nothing of the cluster. */
+/** A lock that does nothing, for a run that never contacts the cluster. */
 export const noLock: AcquiredLock = {
   hold: { token: 0, lost: new AbortController().signal, assertHeld: async () => {} },
   release: async () => {},
 }
 
-/** @throws Claimed, or DcosctlError LOCKED while a run that only reads is active */
+/** @throws ClusterLockedError, or DcosctlError LOCKED while a read-only run is active */
 export async function lockForChanges(
   world: World,
   session: Session,
@@ -51,7 +51,7 @@ export async function lockForChanges(
   })
   const [[reader]] = await Promise.all([livingReaders(world, session), refuseIfLockedOnDisks(world)]).catch(
     async error => {
-      await claim.release() // Else the cluster would stay claimed for a run that never began.
+      await claim.release() // Otherwise the cluster would stay locked by a run that never began.
       throw error
     },
   )
@@ -64,7 +64,10 @@ export async function lockForChanges(
   })
 }
 
-/** Waits for locks of dead processes on this workstation: they end with their sessions. */
+/**
+ * Returns the active read locks. First waits for those of dead processes on this workstation, which expire with their
+ * sessions.
+ */
 function livingReaders(world: World, session: Session): Promise<readonly ReadingNode[]> {
   const { host } = whoami()
   const isGhost = ({ who }: ReadingNode) => who.host === host && !processAlive(who.pid)
@@ -91,13 +94,13 @@ function acquired(world: World, session: Session, claim: Claim, run: string): Ac
   return {
     hold: claim.hold,
     async release(how) {
-      if (lost.aborted && how === 'waits') return // Nothing is ours any more; the journal says why.
+      if (lost.aborted && how === 'waits') return // The lock is already lost, and the journal says why.
       try {
         lost.throwIfAborted()
         await (how === 'ended' ? claim.release() : claim.leave())
       } catch (error) {
         if (how === 'waits') throw asLockLost(error)
-        // ZooKeeper may still know this session, which would count as somebody at work.
+        // Close the session first: if ZooKeeper still knows it, the run would look active.
         await session.close()
         if (!(await releaseWithNewSession(world, run))) throw asLockLost(error)
       }
@@ -117,7 +120,7 @@ export async function lockForReading(
     hold,
     release: () =>
       end().catch(error => {
-        // The lock ends with its session, which nobody keeps alive any more.
+        // The lock will expire with its session, which nobody keeps alive any more.
         if (error instanceof ConnectionLost || error instanceof SessionExpired) return
         process.emitWarning(`The lock could not be released and expires on its own: ${because(error)}`)
       }),
@@ -132,7 +135,10 @@ export const diskClaimOptions = ({ runbook, cluster }: DcosPlan, run: string) =>
   now: () => new Date(),
 })
 
-/** On a majority of the masters, or on those that answer if the plan says you accepted that. */
+/**
+ * Takes a read lock on a majority of the masters' disks, or on the reachable ones if the operator accepted that risk in
+ * the plan.
+ */
 export async function lockOnDisks(world: World, plan: DcosPlan, run: string): Promise<AcquiredLock> {
   const enough = plan.accepted.some(({ what }) => what === 'no-majority-lock') ? 'reachable' : 'majority'
   const { hold, release } = await takeDiskClaim(world, { ...diskClaimOptions(plan, run), kind: 'reading', enough })
@@ -148,8 +154,9 @@ export async function lockOnDisks(world: World, plan: DcosPlan, run: string): Pr
 }
 
 /**
- * Releases the lock of a run whose workstation or journal is lost. Nothing is started again: nobody
- * knows what was down. @throws NoClaim, or Claimed while the run is still active
+ * Releases the lock of a run whose workstation or journal is lost. No service is restarted, since nobody knows which
+ * were down.
+ * @throws LockNotHeldError, or ClusterLockedError while the run is still active
  */
 export async function releaseLostRun(world: World, run: string): Promise<void> {
   const onDisks = await releaseLostOnDisks(world, run)

@@ -1,4 +1,4 @@
-// Suggests what to type, on this workstation, about the run that holds the lock.
+// Suggests commands for dealing with the run that holds the lock, from this workstation.
 
 import { statSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -18,9 +18,9 @@ export interface Workstation {
   readonly host: string
   /** Whether this user has the run's journal on this workstation. */
   readonly hasJournal: boolean
-  /** Where it belongs here, and where it usually is on another host, seen from the home folder there. */
+  /** The journal's folder on this host, and its default path on another host, relative to the home folder there. */
   readonly journal: { readonly here: string; readonly there: string }
-  /** Whether a process runs on this workstation. */
+  /** Returns true if this process is running on this workstation. */
   isAlive(pid: number): boolean
 }
 
@@ -30,7 +30,11 @@ type Restores = NonNullable<Run['restores']>
 export const isUndoing = (restores: Run['restores']): restores is Restores =>
   restores !== undefined && restores.how !== 'merge'
 
-/** `driver`: the process that executes the run, as far as the cluster knows. `good`: the last backup before it. Pure. */
+/**
+ * Returns suggestions about the run that holds the lock. Pure.
+ * @param driver the process that executes the run, as far as the cluster knows
+ * @param good the last backup before the run
+ */
 export function lockAdvice(held: Run, driver: Who | undefined, here: Workstation, good?: string): readonly string[] {
   if (!driver) return safestFirst(held, here, good)
   const { user, host, pid } = driver
@@ -40,7 +44,7 @@ export function lockAdvice(held: Run, driver: Who | undefined, here: Workstation
   return safestFirst(held, here, good)
 }
 
-/** A restore that deletes may itself be the accident. */
+/** Suggests reviewing a destructive restore before resuming it, because that restore may have been a mistake. */
 function safestFirst(held: Run, here: Workstation, good: string | undefined): readonly string[] {
   const usual = adviceWithoutProcess(held, here)
   if (!isUndoing(held.restores)) return usual
@@ -58,7 +62,7 @@ function safestFirst(held: Run, here: Workstation, good: string | undefined): re
   ]
 }
 
-/** For a run without a process. */
+/** Returns suggestions for a run that no process is executing. */
 function adviceWithoutProcess({ run, runbook, who }: Run, here: Workstation): readonly string[] {
   const lost = `dcosctl run abandon ${run} --lost --reason '…'`
   const isBackup = runbook === 'backup'
@@ -88,7 +92,7 @@ function copyJournal({ user, host }: Who, { journal }: Workstation): string {
   return `mkdir -p ${folder} && scp -rp ${quoteIfNeeded(`${user}@${host}:${journal.there}`)} ${folder}`
 }
 
-/** What the advice has to know about this workstation. */
+/** Collects the facts about this workstation that the suggestions depend on. */
 export function workstationFor(cluster: string, run: string): Workstation {
   const { user, host } = whoami()
   const folder = runFolder(runsFolder(process.env, cluster), run)
@@ -103,7 +107,7 @@ export const adviceOnOtherCluster = ({ cluster, run }: Pick<ClaimNode, 'cluster'
   `only if that file is lost, release the lock:  dcosctl run abandon ${run} --lost --reason '…'`,
 ]
 
-/** Adds advice for this workstation to an error about the lock; others stay as they are. */
+/** Adds suggestions for this workstation to a lock error. Other errors are returned unchanged. */
 export function withAdvice(error: unknown, cluster: { readonly name: string; readonly id: string }): unknown {
   const refused = error instanceof Claimed || error instanceof Busy ? error : undefined
   if (!refused?.claim) return error
@@ -117,7 +121,7 @@ export function withAdvice(error: unknown, cluster: { readonly name: string; rea
   return new DcosctlError(code, { what: message, state: said.join('\n'), next, cause: refused })
 }
 
-/** By runbook. Somebody who can't wait has to know what they get. */
+/** The consequences of abandoning a run, by runbook, for an operator who can't wait for it. */
 const ifAbandoned: Readonly<Record<string, string | undefined>> = {
   upgrade:
     'If this is urgent, abandon the upgrade: each node keeps the version that it has now, and `dcosctl upgrade` does the rest later.',

@@ -16,12 +16,12 @@ import { isDown, openLockSession, reopenLockSession } from './session.ts'
 import { NoClaim } from './zookeeper/errors.ts'
 
 export interface LockWithSession {
-  /** Missing if the run has none, or ZooKeeper was down. Close it when the run has ended. */
+  /** Undefined if the run has no session or ZooKeeper was down. Close it when the run has ended. */
   readonly session?: Session | undefined
   readonly lock: AcquiredLock
 }
 
-/** @throws Claimed, DcosctlError; then no lock is held */
+/** @throws ClusterLockedError or DcosctlError, in which case no lock is held */
 export async function lockBoth(world: World, plan: DcosPlan, run: string, folder: string): Promise<LockWithSession> {
   const session = await ifThere(openLockSession(world, folder), isDown)
   let first: AcquiredLock | undefined
@@ -36,14 +36,20 @@ export async function lockBoth(world: World, plan: DcosPlan, run: string, folder
   }
 }
 
-/** On this workstation or another. There the old driver may live, so its session is not disturbed. */
+/**
+ * `resume` is for a run of this workstation, `adopt` for one from another. `adopt` opens a new session, since the old
+ * process may still be alive.
+ */
 export const again = {
   resume: { open: reopenLockSession, take: resumeLock, takeOnDisks: resumeDiskClaim },
   adopt: { open: openLockSession, take: adoptLock, takeOnDisks: adoptDiskClaim },
 }
 export type Again = keyof typeof again
 
-/** For a resume. A run that `hasEnded` may have only one of them left. @throws Claimed, NoClaim, DcosctlError */
+/**
+ * Takes both locks again for a resume. A run that `hasEnded` may have only one of them left.
+ * @throws ClusterLockedError, LockNotHeldError, DcosctlError
+ */
 export async function lockBothAgain(
   world: World,
   folder: string,
@@ -63,7 +69,7 @@ export async function lockBothAgain(
       throw error
     }
   } catch (error) {
-    session?.detach() // It may be the session of a driver that is alive.
+    session?.detach() // Don't close the session: it may belong to a process that is still running.
     throw error
   }
 }
@@ -100,7 +106,7 @@ function combined(world: World, run: string, { session, first }: InZookeeper, di
   }
 }
 
-/** A failure is only a warning: the next run, on any host, sees on the disks that this one has ended. */
+/** A failure is only a warning, because the next run on any host sees on the disks that this run has ended. */
 async function releaseInZookeeper(world: World, run: string, { session, first }: InZookeeper): Promise<void> {
   try {
     if (first) return await first.release('ended')

@@ -1,4 +1,4 @@
-// Adds to an error that another run is restarting masters, if that may explain it.
+// Adds a note to an error if another run that is restarting masters may have caused it.
 import { because, DcosctlError } from '../../base/errors.ts'
 import type { World } from '../context/world.ts'
 import { isOutage } from '../discovery/outage.ts'
@@ -7,7 +7,7 @@ import { Busy } from './zookeeper/errors.ts'
 
 type RefuseWhileBusy = () => Promise<void>
 
-/** The active run that changes the cluster, if that can be found out. */
+/** Returns the active run that is changing the cluster, if one can be found. */
 export async function busyRun(atWork: RefuseWhileBusy): Promise<Busy | undefined> {
   try {
     await atWork()
@@ -20,7 +20,7 @@ export async function busyRun(atWork: RefuseWhileBusy): Promise<Busy | undefined
 const isFromOutage = (error: unknown): boolean =>
   isOutage(error) || (error instanceof Error && isFromOutage(error.cause))
 
-/** Returns the error as it is unless a run may have stopped the node or service. */
+/** Returns the error unchanged, unless an active run may have stopped the node or service. */
 export async function explainOutage(
   world: World,
   error: unknown,

@@ -16,7 +16,10 @@ export interface LockHeld extends Pick<ClaimNode, 'cluster' | 'run' | 'runbook' 
   readonly where: 'ZooKeeper' | "the masters' disks"
 }
 
-/** Undefined if nobody holds it. @throws if neither ZooKeeper nor the disks answer */
+/**
+ * Returns the run that holds the lock, or undefined if there is none.
+ * @throws if neither ZooKeeper nor the disks answer
+ */
 export async function lockHeld(world: World, read = readLock): Promise<LockHeld | undefined> {
   const [inZookeeper, onDisks] = await Promise.allSettled([read(world), lookAtDisks(world)])
   if (inZookeeper.status === 'fulfilled' && inZookeeper.value.claim) {
@@ -35,7 +38,7 @@ export async function lockHeld(world: World, read = readLock): Promise<LockHeld 
   return undefined
 }
 
-/** For up to a minute the cluster takes a killed process for alive. Its own host knows better. */
+/** The cluster treats a killed process as alive for up to a minute, so check the pid if it ran on this host. */
 const living = (who: Who | undefined): Who | undefined =>
   who && who.host === whoami().host && !processAlive(who.pid) ? undefined : who
 
@@ -57,7 +60,7 @@ const shown = <S extends string>({
   ...(restores && { restores }),
 })
 
-/** `upgrade`, or `restore of path:/shop from BACKUP with --how mirror`. */
+/** Returns text like `upgrade` or `restore of path:/shop from BACKUP with --how mirror`. */
 export function sayWork({ runbook, restores }: Pick<ClaimNode, 'runbook' | 'restores'>): string {
   if (!restores) return runbook === 'rehearse-upgrade' ? 'rehearsal' : runbook
   const { only, backup, how } = restores

@@ -3,7 +3,7 @@ import { hasCode } from '../../base/errors.ts'
 
 export function processAlive(pid: number): boolean {
   try {
-    process.kill(pid, 0) // signal 0 only asks
+    process.kill(pid, 0) // signal 0 only tests that the process exists
     return true
   } catch (thrown) {
     // EPERM: the process exists, but belongs to another user.

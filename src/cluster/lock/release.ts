@@ -1,4 +1,4 @@
-// Removes the lock in ZooKeeper of a run that has ended. It outlives its session, and a restore brings it back.
+// Removes the ZooKeeper lock of a run that has ended. The lock outlives its session, and a restore brings it back.
 import { ifThere } from '../../base/errors.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { LockLost } from '../../engine/errors.ts'
@@ -8,14 +8,14 @@ import { claimOptions, isDown, oldSessionTimeoutSeconds, openLockSession } from 
 import { adoptClaim } from './zookeeper/claim.ts'
 import { Claimed, NoClaim, Unconfirmed } from './zookeeper/errors.ts'
 
-/** For a ZooKeeper that was just started to elect a leader. */
+/** The time that a newly started ZooKeeper gets to elect a leader. */
 const electionTimeoutSeconds = 60
 
-/** Returns whether the run holds no lock there any more. False if ZooKeeper stays down. */
+/** Returns true once the run holds no lock in ZooKeeper, or false if ZooKeeper stays down. */
 export const releaseWithNewSession = (world: World, run: string): Promise<boolean> =>
   pollUntil(Math.max(electionTimeoutSeconds, oldSessionTimeoutSeconds(world)), () => tryToRelease(world, run), Boolean)
 
-/** False while ZooKeeper is down, or has not forgotten the session that this run lost. */
+/** Returns false while ZooKeeper is down, or while the run's lost session has not expired yet. */
 async function tryToRelease(world: World, run: string): Promise<boolean> {
   const session = await ifThere(openLockSession(world, undefined), isDown)
   if (!session) return false

@@ -24,8 +24,8 @@ import { Busy, Claimed } from './zookeeper/errors.ts'
 import { type LockState, peekLockState } from './zookeeper/lock-state.ts'
 
 /**
- * `folder`: where to keep the session's credentials for a resume.
- * @throws DcosctlError REFUSED if ZooKeeper has another /cluster-id; NoServer if none answers
+ * @param folder where to save the session's credentials for a resume
+ * @throws DcosctlError REFUSED if ZooKeeper has a different /cluster-id; NoServer if no server answers
  */
 export async function openLockSession(world: World, folder: string | undefined): Promise<Session> {
   const session = await newSession(world)
@@ -60,10 +60,13 @@ export const claimOptions = (session: Session, run: string) => ({
   now: () => new Date(),
 })
 
-/** Seconds to wait for the session of a process that died. */
+/** Returns how long to wait for the session of a dead process to expire. */
 export const oldSessionTimeoutSeconds = ({ file }: World): number => seconds(file.zookeeper.sessionTimeout) * 1.5
 
-/** Without data there is no /cluster-id either; the masters' own ids were checked at login. */
+/**
+ * A missing /cluster-id counts as down, because a ZooKeeper that lost its data has none. The masters' own ids were
+ * checked at login.
+ */
 export const isDown = (error: unknown): boolean =>
   [NoServer, ConnectionLost, SessionExpired, NoClusterId].some(kind => error instanceof kind)
 
@@ -71,7 +74,7 @@ export const isDown = (error: unknown): boolean =>
 export async function refuseWhileBusy(world: World): Promise<void> {
   const driven = heldOn(await lookAtDisks(world)).find(claim => claim.node.kind === 'changing' && isDriven(claim))
   if (driven) throw new Busy({ ...driven.node, state: 'running' })
-  // Without a quorum, backups come from the disks, whose lock was checked.
+  // Ignore a ZooKeeper without a quorum: backups then read the disks, whose lock was checked above.
   await withSession(world, session => throwIfBusy(() => peekLockState(session))).catch(ignoreDown)
 }
 
@@ -80,9 +83,9 @@ function ignoreDown(error: unknown): undefined {
 }
 
 /**
- * Checked before a survey, which would fail while another run has a master down, and before you are
- * asked to confirm a plan. Read-only. While ZooKeeper is down, only the disks are checked.
- * @throws Claimed if a run that changes the cluster is active or paused
+ * Call this before discovery, which would fail while another run has a master down, and before asking the operator to
+ * confirm a plan. Read-only. While ZooKeeper is down, only the disks are checked.
+ * @throws ClusterLockedError if a run that changes the cluster is active or paused
  */
 export async function refuseWhileLocked(world: World): Promise<void> {
   await refuseIfLockedOnDisks(world)
@@ -90,10 +93,14 @@ export async function refuseWhileLocked(world: World): Promise<void> {
   if (claim || holder) throw new Claimed(claim?.node, holder?.node)
 }
 
-/** The lock in ZooKeeper. */
+/** Returns the state of the lock in ZooKeeper. */
 export const readLock = (world: World): Promise<LockState> => withSession(world, peekLockState)
 
-/** Waits for no election and no frozen server: asks the first one that says that it serves. @throws Failed if none does */
+/**
+ * Reads the lock from the first server that reports that it is serving, without waiting for an election or a frozen
+ * server.
+ * @throws OperationError if no server is serving
+ */
 export async function readLockAtOnce(world: World): Promise<LockState> {
   const { masters } = world.file
   const serving = await Promise.any(masters.map(master => serverState(world, master.name).then(() => [master]))).catch(
@@ -133,7 +140,7 @@ async function checkedSession(world: World, session: Session, folder: string | u
 const kept = z.strictObject({ id: z.string(), password: z.string(), lastZxid: z.string() })
 const fileOf = (folder: string): string => join(folder, 'session.json')
 
-/** The password of a session is a secret: with it, anybody could act as this run. */
+/** The file is private, because anybody with the session's password could act as this run. */
 async function keep(folder: string, { credentials }: Session): Promise<void> {
   await writeFile(fileOf(folder), JSON.stringify(credentials), { mode: 0o600 })
   await chmod(fileOf(folder), 0o600)

@@ -16,7 +16,7 @@ export interface LiveValue {
 }
 
 export interface LevelDb {
-  /** In key order; keys have one character per byte. */
+  /** The live values in key order. Keys have one character per byte. */
   readonly values: ReadonlyMap<string, LiveValue>
   /** Writes that were not finished when the files were copied. They are not among the values. */
   readonly tornTails: readonly FilePosition[]
@@ -96,8 +96,8 @@ function readLogs(
     for (const record of records) {
       const batch = readBatch(record)
       if (end === undefined && index > 0) {
-        // LevelDB starts a log when the one before is full. Compacting an empty database does too,
-        // for a moment; then copy again.
+        // LevelDB starts a new log when the previous one is full. Compacting an empty database also does, briefly; in
+        // that case, copy again.
         throw new LogDamage(record.place, 'the log before this one is live and holds no writes: they are missing')
       }
       const wanted = end?.next ?? lastSequence + 1n
@@ -121,8 +121,8 @@ function liveLogs(files: Files, { file, logNumber, previousLog }: LevelDbManifes
   const numbered = [...files.keys()]
     .flatMap(name => (/^\d+\.log$/.test(name) ? [{ name, number: Number.parseInt(name, 10) }] : []))
     .sort((a, b) => a.number - b.number)
-  // LevelDB creates a log before the manifest names it, and does not notice if one is gone. 0: a
-  // new database.
+  // LevelDB creates a log before the manifest names it, and does not notice if one is gone. Log number 0 means a new
+  // database.
   for (const wanted of [previousLog, logNumber]) {
     if (wanted !== 0 && !numbered.some(log => log.number === wanted)) {
       throw new LogDamage({ file: `${String(wanted).padStart(6, '0')}.log` }, `is missing, and ${file} says it is live`)

@@ -2,11 +2,11 @@
 import type { FilePosition } from '../replicated-log/damage.ts'
 
 export interface Entry {
-  /** One character per byte. */
+  /** The key, with one character per byte. */
   readonly key: string
-  /** Rises with every write of the database. */
+  /** The sequence number, which increases with every write to the database. */
   readonly sequence: bigint
-  /** `undefined`: the key was deleted. */
+  /** The value, or undefined if the key was deleted. */
   readonly value: Uint8Array | undefined
   readonly place: FilePosition
 }

@@ -39,7 +39,7 @@ export function readLogFile(file: string, bytes: Uint8Array): LevelDbLog {
   while (at < bytes.length) {
     const room = blockSize - (at % blockSize)
     if (room < headerSize) {
-      at += room // the zero trailer of a block
+      at += room // Skip the zero padding at the end of a block.
       continue
     }
     const fragment = readFragment(file, bytes, at, room)
@@ -98,8 +98,8 @@ function readFragment(file: string, bytes: Uint8Array, at: number, room: number)
 }
 
 /**
- * Tells a damaged length from a record that was cut off: only after the former, other records
- * follow.
+ * Finds an intact record after `at`. This distinguishes a damaged length, after which other records follow, from a
+ * truncated record.
  */
 function wholeRecordAfter(bytes: Uint8Array, at: number): number | undefined {
   for (let next = at + headerSize; next + headerSize <= bytes.length; next++) {

@@ -3,7 +3,7 @@ import { Cursor, latin1 } from '../replicated-log/cursor.ts'
 import { type FilePosition, LogDamage } from '../replicated-log/damage.ts'
 import { type LevelDbRecord, readLogFile } from './log-file.ts'
 
-/** Mesos sets no comparator of its own (apache/mesos src/log/leveldb.cpp). */
+/** LevelDB's default comparator. Mesos sets none of its own (apache/mesos src/log/leveldb.cpp). */
 export const comparator = 'leveldb.BytewiseComparator'
 
 export interface TableFile {
@@ -18,7 +18,7 @@ export interface LevelDbManifest {
   readonly tables: readonly TableFile[]
   /** Write-ahead logs from this number on are live. */
   readonly logNumber: number
-  /** One older log that is live too; 0 for none. */
+  /** The number of one older log that is still live, or 0 if there is none. */
   readonly previousLog: number
   readonly lastSequence: bigint
   readonly tornTail: FilePosition | undefined
@@ -72,13 +72,13 @@ function readEdit({ data, place }: LevelDbRecord): Edit {
         edit.logNumber = cursor.count()
         break
       case 3:
-        cursor.count() // next file number: of use to a writer only
+        cursor.count() // Skip the next file number, which only a writer needs.
         break
       case 4:
         edit.lastSequence = cursor.varint()
         break
       case 5:
-        cursor.count() // compaction pointer: where the next compaction of a level starts
+        cursor.count() // Skip the compaction pointer, which says where a level's next compaction starts.
         cursor.prefixed()
         break
       case 6:
@@ -86,7 +86,7 @@ function readEdit({ data, place }: LevelDbRecord): Edit {
         edit.deleted.push(cursor.count())
         break
       case 7:
-        cursor.count() // its level
+        cursor.count() // Skip the table's level.
         edit.added.push({
           number: cursor.count(),
           size: cursor.count(),

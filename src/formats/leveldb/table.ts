@@ -14,8 +14,8 @@ const trailerSize = 5
 const largestBlock = 256 * 1024 * 1024
 
 /**
- * In key order, with deletions and overwritten values.
- * @throws LogDamage also if the file is not the one that the manifest describes
+ * Returns a table's entries in key order, including deletions and overwritten values.
+ * @throws LogDamage if the file is damaged or is not the one that the manifest describes
  */
 export function readTable(file: string, bytes: Uint8Array, expected: TableFile): Entry[] {
   if (bytes.length !== expected.size) {
@@ -26,7 +26,7 @@ export function readTable(file: string, bytes: Uint8Array, expected: TableFile):
   if (footerAt < 0 || uint64LE(bytes, footerAt + 40) !== magic) throw new LogDamage(footerPlace, 'no table ends here')
 
   const footer = new Cursor(bytes.subarray(footerAt, footerAt + 40), footerPlace)
-  readBlock(file, bytes, handle(footer)) // the metaindex: not needed, but it must be whole
+  readBlock(file, bytes, handle(footer)) // The metaindex is not needed, but it must be intact.
   const entries: Entry[] = []
   for (const { key: bound, value, place } of blockEntries(readBlock(file, bytes, handle(footer)))) {
     const block = readBlock(file, bytes, handle(new Cursor(value, place)))
@@ -85,7 +85,7 @@ function decompressed(block: Uint8Array, kind: number, place: FilePosition): Uin
   }
 }
 
-/** Keys leave out what they share with the key before. Restart points only serve searches. */
+/** Each key omits the prefix that it shares with the previous key. Restart points are needed only for searches. */
 function* blockEntries({ data, place }: Block): Generator<Item> {
   if (data.length < 4) throw new LogDamage(place, 'a block is too short')
   const entriesEnd = data.length - 4 - 4 * uint32LE(data, data.length - 4)

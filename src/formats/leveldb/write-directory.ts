@@ -9,7 +9,7 @@ const { full, first, middle, last } = fragmentType
 const manifestNumber = 2
 const logNumber = 3
 
-/** Keys have one character per byte. */
+/** Returns the files of a LevelDB with these values. Keys have one character per byte. */
 export function levelDbDirectory(values: ReadonlyMap<string, Uint8Array>): ReadonlyMap<string, Buffer> {
   const manifest = `MANIFEST-${String(manifestNumber).padStart(6, '0')}`
   const batches = [...values].map(([key, value], at) => batch(BigInt(at + 1), key, value))
@@ -34,11 +34,11 @@ function batch(sequence: bigint, key: string, value: Uint8Array): Buffer {
   const head = Buffer.alloc(13)
   head.writeBigUInt64LE(sequence)
   head.writeUInt32LE(1, 8)
-  head.writeUInt8(1, 12) // a put
+  head.writeUInt8(1, 12) // The record type: 1 is a put.
   return Buffer.concat([head, lengthPrefixed(Buffer.from(key, 'latin1')), lengthPrefixed(value)])
 }
 
-/** Bytes after their length, as in LevelDB and protocol buffers. */
+/** Prefixes bytes with their length as a varint, as in LevelDB and protocol buffers. */
 export const lengthPrefixed = (bytes: Uint8Array): Buffer => Buffer.concat([varint(bytes.length), bytes])
 
 function varint(value: number): Buffer {

@@ -24,16 +24,16 @@ export type LogVerdict =
       readonly log: LogName
       readonly sound: true
       readonly replica: Replica
-      /** What a restore starts the masters from, see `settleEnd`. */
+      /** The replica from which a restore starts the masters; see `settleEnd`. */
       readonly settled: Replica
       readonly description: ReplicaDescription
-      /** Why it should not be restored, though it is intact; see `concerns`. */
+      /** Reasons not to restore the log even though it is intact; see `concerns`. */
       readonly concerns: readonly string[]
     }
   | {
       readonly log: LogName
       readonly sound: false
-      /** The file of the log's directory, and the byte in it where known. */
+      /** The damaged file in the log's directory, and the offset in it if known. */
       readonly file: string
       readonly offset: number | undefined
       readonly problem: string
@@ -70,7 +70,7 @@ export function checkLog(log: LogName, files: Files): LogVerdict {
   }
 }
 
-/** @throws like `decodeLogArchive` */
+/** Reads the files of each log into memory. @throws the same errors as `decodeLogArchive` */
 export async function readArchive(
   tar: AsyncIterable<unknown>,
   limit: number = largestArchive,

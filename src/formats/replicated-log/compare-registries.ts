@@ -2,8 +2,8 @@
 import type { RegistrySummary } from './registry.ts'
 
 /**
- * What a registry holds, a text for each thing. Without the times at which agents were lost, and with numbers of 12 digits:
- * JSON rounds both.
+ * Returns a string for each entry of a registry. It omits the times at which agents were lost and rounds numbers to 12
+ * digits, because JSON rounds both.
  */
 function thingsIn(registry: RegistrySummary): ReadonlySet<string> {
   const { agents, unreachable, gone, quotas, weights, maintenance, machines } = registry
@@ -33,13 +33,13 @@ const amounts = (resources: Readonly<Record<string, number>>): string =>
     .join(', ') || 'none'
 
 export interface Behind {
-  /** Things of the leader that the copy has not. */
+  /** Entries that the leader has and the copy lacks. */
   readonly lacks: readonly string[]
-  /** Things of the copy that the leader had removed. */
+  /** Entries that the copy still has although the leader removed them. */
   readonly keeps: readonly string[]
 }
 
-/** All but agents, which come and go. */
+/** Returns the registry without its agents, which come and go. */
 export const settingsIn = (registry: RegistrySummary): RegistrySummary => ({
   ...registry,
   agents: [],
@@ -47,7 +47,7 @@ export const settingsIn = (registry: RegistrySummary): RegistrySummary => ({
   gone: [],
 })
 
-/** Things that one of them has, and the other has not. */
+/** Returns the entries that only one of the two registries has. */
 export function differencesOf(copy: RegistrySummary, leader: RegistrySummary): Behind {
   const [held, wanted] = [thingsIn(copy), thingsIn(leader)]
   return {
@@ -56,7 +56,7 @@ export function differencesOf(copy: RegistrySummary, leader: RegistrySummary): B
   }
 }
 
-/** So many things are named, and the rest is counted. */
+/** Only this many entries are listed. The rest are counted. */
 const named = 20
 
 export function sayBehind({ lacks, keeps }: Behind): string[] {
@@ -65,8 +65,8 @@ export function sayBehind({ lacks, keeps }: Behind): string[] {
 }
 
 /**
- * How a copy is older than what the leader had before it was taken. The registry may have changed meanwhile, so the leader
- * is asked once more if they differ: the copy is right about a thing if it agrees with either answer.
+ * Returns how a copy lags behind what the leader had before the copy was taken. The registry may have changed in the
+ * meantime, so if they differ the leader is asked again. An entry is correct if it agrees with either answer.
  */
 export async function behindLeader(
   copy: RegistrySummary,

@@ -1,7 +1,7 @@
 // Reads little-endian numbers and varints from bytes.
 import { type FilePosition, LogDamage } from './damage.ts'
 
-/** Throws a LogDamage at `place` for whatever does not fit. */
+/** A sequential reader. It throws LogDamage at `place` if the bytes are malformed or run out. */
 export class Cursor {
   readonly #bytes: Uint8Array
   readonly #place: FilePosition
@@ -33,7 +33,7 @@ export class Cursor {
     return taken
   }
 
-  /** At most 64 bits. */
+  /** Reads a varint of at most 64 bits. */
   varint(): bigint {
     let value = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {
@@ -44,7 +44,7 @@ export class Cursor {
     throw new LogDamage(this.#place, 'a varint does not end')
   }
 
-  /** A length, an offset or a file number. Beyond 2^53 it can only be damage. */
+  /** Reads a varint that is a length, an offset or a file number. A value beyond 2^53 can only be damage. */
   count(): number {
     const value = this.varint()
     if (value > BigInt(Number.MAX_SAFE_INTEGER)) throw new LogDamage(this.#place, `${value} is too large to be a size`)
@@ -64,7 +64,7 @@ export function uint64LE(bytes: Uint8Array, at: number): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getBigUint64(at, true)
 }
 
-/** One character per byte, so that comparing strings compares bytes. */
+/** Decodes one character per byte, so that comparing the strings compares the bytes. */
 export function latin1(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1')
 }

@@ -1,6 +1,6 @@
 // The error for damaged replicated logs: which file, where, and what is wrong.
 
-/** The byte at which the block or record starts. */
+/** A file, and the offset at which a block or record starts in it. */
 export interface FilePosition {
   readonly file: string
   readonly offset: number

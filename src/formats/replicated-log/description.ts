@@ -8,7 +8,7 @@ interface Kept {
   readonly bytes: number
 }
 
-/** Variables that we don't know have only a uuid and a size. */
+/** An unknown variable is described only by its uuid and size. */
 type VariableDescription = Kept | (Kept & RegistrySummary) | (Kept & OverlaySummary)
 
 export interface ReplicaDescription {
@@ -45,9 +45,7 @@ function describeVariable(name: string, variable: Variable): VariableDescription
   }
 }
 
-/**
- * Why an intact replica should not be restored; empty if nothing is wrong. Call `settleEnd` first.
- */
+/** Returns the reasons not to restore an intact replica, or an empty list. Call `settleEnd` first. */
 export function concerns(replica: Replica, variable: string): string[] {
   const { status, holes, unlearned, variables } = replica
   const found: string[] = []

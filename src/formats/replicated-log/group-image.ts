@@ -1,4 +1,4 @@
-// One copy of a replicated log to start all masters of a cluster from.
+// Prepares one copy of a replicated log from which all masters of a cluster can start.
 
 import type { Files } from '../leveldb/directory.ts'
 import { type LogName, logVariable } from './archive.ts'
@@ -9,11 +9,11 @@ import { settleEnd } from './settle-end.ts'
 export interface GroupImage {
   readonly files: Files
   readonly replica: Replica
-  /** Positions at its end that were still being written when it was copied. */
+  /** The positions at the end of the log that were still being written when it was copied. */
   readonly settled: readonly number[]
 }
 
-/** @throws Error saying why no cluster may be started from it */
+/** Prepares a copied log for a restore. @throws Error that says why no cluster may be started from it */
 export function groupImage(log: LogName, copied: Files): GroupImage {
   const { files, settled } = settleEnd(copied)
   const replica = readReplica(files)

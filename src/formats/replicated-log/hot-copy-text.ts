@@ -8,8 +8,8 @@
 //   five tries, the last copy is sent, and the decoder sees whether a table is missing.
 
 /**
- * Needs `root` and `within` to be set before it. With `keep`, a folder on the same disk, the copy
- * stays there.
+ * The variables `root` and `within` must be set before this script. If `keep` names a folder on the same disk, the copy
+ * is left there.
  */
 export const hotCopyText = `
 set -u

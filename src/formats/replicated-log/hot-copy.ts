@@ -2,19 +2,19 @@
 import { hotCopyText } from './hot-copy-text.ts'
 
 export interface HotCopyOptions {
-  /** Absolute; contains `replicated_log` and `overlay_replicated_log`. */
+  /** The absolute path of the folder that contains `replicated_log` and `overlay_replicated_log`. */
   readonly root: string
-  /** Seconds until a stalled transfer is given up. Its links keep deleted tables on the disk. */
+  /** The time after which a stalled transfer is abandoned, because its hard links keep deleted tables on the disk. */
   readonly timeoutSeconds: number
   /**
-   * A folder on the same disk for the copy, on a stopped master. Links are enough there: LevelDB
-   * never writes to an old table, log or manifest (google/leveldb DBImpl::Recover).
+   * A folder on the same disk in which to leave the copy, for a stopped master. Hard links are enough there, because
+   * LevelDB never writes to an old table, log or manifest (google/leveldb DBImpl::Recover).
    */
   readonly keep?: string
 }
 
 /**
- * For `sh`, run by the owner of the files; needs the GNU tools of EL7. Changes no file of Mesos.
+ * Builds a `sh` script for the owner of the files to run. It needs the GNU tools of EL7, and changes no file of Mesos.
  * The tar stream on stdout is complete only after exit 0; verify it with `decodeLogArchive`.
  * @throws RangeError if `root` is not absolute or `timeoutSeconds` is not positive
  */

@@ -1,7 +1,7 @@
 // Reads the state of overlay networks (overlay/overlay.proto of DC/OS' Mesos modules).
 import { messageIn, type Variable } from './replica.ts'
 
-/** Its name in the log (overlay/master.cpp). */
+/** The name of the variable in the replicated log that holds the overlay state (overlay/master.cpp). */
 export const overlayVariable = 'network-state'
 
 export interface OverlaySummary {

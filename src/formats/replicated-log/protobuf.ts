@@ -2,13 +2,13 @@
 import { Cursor } from './cursor.ts'
 import { type FilePosition, LogDamage } from './damage.ts'
 
-/** `bits` are little-endian. */
+/** One field as it was encoded. `bits` are little-endian. */
 type WireField =
   | { readonly number: number; readonly kind: 'varint'; readonly value: bigint }
   | { readonly number: number; readonly kind: 'bytes'; readonly value: Uint8Array }
   | { readonly number: number; readonly kind: 'fixed64' | 'fixed32'; readonly bits: Uint8Array }
 
-/** All fields in the order in which they were written. `name` and `place` are for errors. */
+/** A message's fields in the order in which they were written. `name` and `place` are used in errors. */
 export class WireMessage {
   readonly name: string
   readonly place: FilePosition

@@ -6,7 +6,7 @@ import type { LiveValue } from '../leveldb/directory.ts'
 import { type FilePosition, LogDamage } from './damage.ts'
 import { WireMessage } from './protobuf.ts'
 
-/** Only `VOTING` replicas take part; the others are new or catching up. */
+/** Only `VOTING` replicas take part in consensus. The others are new or catching up. */
 export type Status = 'VOTING' | 'RECOVERING' | 'STARTING' | 'EMPTY'
 
 const statuses: readonly (Status | undefined)[] = [undefined, 'VOTING', 'RECOVERING', 'STARTING', 'EMPTY']
@@ -14,11 +14,11 @@ const statuses: readonly (Status | undefined)[] = [undefined, 'VOTING', 'RECOVER
 export interface Metadata {
   readonly kind: 'metadata'
   readonly status: Status
-  /** The highest implicit promise. */
+  /** The highest Paxos proposal that the replica has implicitly promised. */
   readonly promised: bigint
 }
 
-/** `undefined` inside an action: promised, but nothing accepted yet. */
+/** The value accepted at a position. An action without one was promised, but has accepted nothing yet. */
 type Deed =
   | { readonly type: 'NOP'; readonly tombstone: boolean }
   | { readonly type: 'APPEND'; readonly bytes: Uint8Array }
@@ -27,7 +27,7 @@ type Deed =
 export interface LogAction {
   readonly kind: 'action'
   readonly position: number
-  /** Known to be chosen by a quorum. */
+  /** True if a quorum is known to have chosen this action. */
   readonly learned: boolean
   readonly deed: Deed | undefined
   readonly place: FilePosition
@@ -39,19 +39,22 @@ export type Operation =
 
 const metadataKey = '0000000000'
 
-/** Position + 1 in ten digits; from 10,000,000,000 on, `A` and twenty digits (MESOS-10186). */
+/**
+ * Returns the LevelDB key of a position: position + 1 in ten digits or, from 10,000,000,000 on, `A` and twenty digits
+ * (MESOS-10186).
+ */
 function keyOf(position: number): string {
   const shown = String(position + 1)
   return shown.length <= 10 ? shown.padStart(10, '0') : `A${shown.padStart(20, '0')}`
 }
 
-/** @throws LogDamage if the record breaks a rule that every Mesos master keeps */
+/** Decodes one record. @throws LogDamage if it breaks a rule that every Mesos master follows */
 export function readRecord(key: string, { value, place }: LiveValue): Metadata | LogAction {
   const record = new WireMessage(value, `record ${JSON.stringify(key)}`, place)
   const type = record.required(record.varint(1), 'type')
   switch (type) {
     case 1n: {
-      // Old Mesos wrote no status: the replica votes (apache/mesos src/log/leveldb.cpp).
+      // Old Mesos versions wrote no status, which means that the replica votes (apache/mesos src/log/leveldb.cpp).
       const promise = record.requiredMessage(2, 'promise')
       expectKey(key, metadataKey, place)
       return { kind: 'metadata', status: 'VOTING', promised: promise.required(promise.varint(1), 'proposal') }

@@ -3,11 +3,11 @@ import { z } from 'zod'
 import type { WireMessage } from './protobuf.ts'
 import { messageIn, type Variable } from './replica.ts'
 
-/** Its name in the log (apache/mesos src/master/registrar.cpp). */
+/** The name of the variable in the replicated log that holds the registry (apache/mesos src/master/registrar.cpp). */
 export const registryVariable = 'registry'
 
 const id = z.object({ value: z.string() })
-/** Text beyond 2^53. */
+/** Values beyond 2^53 arrive as strings. */
 const nanoseconds = z.object({ nanoseconds: z.union([z.number(), z.string()]).transform(BigInt) })
 const deactivated = z.boolean().default(false)
 const ifSo = (is: boolean): Deactivated => (is ? { deactivated: true } : {})
@@ -15,14 +15,14 @@ const lost = z.object({ id, timestamp: nanoseconds, deactivated })
 const amounts = z.record(z.string(), z.object({ value: z.number() })).optional()
 const resources = z.array(z.object({ name: z.string(), scalar: z.object({ value: z.number() }).optional() })).optional()
 const machineId = z.object({ hostname: z.string().default(''), ip: z.string().default('') })
-/** Mesos counts them from 1. */
+/** The machine modes, in the order of Mesos' enum, which starts at 1. */
 const machineModes = ['UP', 'DRAINING', 'DOWN'] as const
 const maintenanceWindow = z.object({
   machine_ids: z.array(machineId).default([]),
   unavailability: z.object({ start: nanoseconds, duration: nanoseconds.optional() }),
 })
 
-/** The parts that we use. Empty lists are left out in the JSON. */
+/** The parts of the registry that we use. Mesos omits empty lists from the JSON. */
 export const registry = z.object({
   slaves: z
     .object({
@@ -44,18 +44,18 @@ export const registry = z.object({
     .default([]),
   quota_configs: z.array(z.looseObject({ role: z.string(), guarantees: amounts, limits: amounts })).default([]),
   minimum_capabilities: z.array(z.object({ capability: z.string() })).default([]),
-  // A deleted schedule stays as an empty one.
+  // A deleted schedule remains in the registry as an empty one.
   schedules: z.array(z.object({ windows: z.array(maintenanceWindow).default([]) })).default([]),
 })
 export type Registry = z.output<typeof registry>
 type MaintenanceWindow = z.output<typeof maintenanceWindow>
 
 interface Deactivated {
-  /** An operator has drained or deactivated it (since Mesos 1.9). */
+  /** True if an operator has drained or deactivated the agent (since Mesos 1.9). */
   readonly deactivated?: true
 }
 
-/** `since` is RFC 3339. */
+/** An agent that is unreachable or gone. `since` is an RFC 3339 time. */
 export interface LostAgent extends Deactivated {
   readonly id: string
   readonly since: string
@@ -63,27 +63,27 @@ export interface LostAgent extends Deactivated {
 
 interface Quota {
   readonly role: string
-  /** By resource name. */
+  /** The guaranteed amounts, by resource name. */
   readonly guarantees: Readonly<Record<string, number>>
   readonly limits: Readonly<Record<string, number>>
 }
 
 export interface RegistrySummary {
   readonly agents: readonly (Deactivated & { readonly id: string; readonly hostname: string })[]
-  /** Without host names. Mesos keeps them for two weeks (`registry_max_agent_age`). */
+  /** The unreachable agents, without host names. Mesos keeps them for two weeks (`registry_max_agent_age`). */
   readonly unreachable: readonly LostAgent[]
   readonly gone: readonly LostAgent[]
   readonly quotas: readonly Quota[]
   readonly weights: readonly { readonly role: string; readonly weight: number }[]
-  /** Windows for maintenance. `for` is in seconds; without it, a window has no end. */
+  /** The maintenance windows. `for` is the duration in seconds; a window without it never ends. */
   readonly maintenance: readonly {
     readonly machines: readonly string[]
     readonly from: string
     readonly for?: number
   }[]
-  /** Those with a window, by host name or address. */
+  /** The machines that have a maintenance window, by host name or address. */
   readonly machines: readonly { readonly machine: string; readonly mode: string }[]
-  /** Masters without one of these exit when they read this registry. */
+  /** A master that lacks any of these capabilities exits when it reads this registry. */
   readonly minimumCapabilities: readonly string[]
 }
 
@@ -91,8 +91,8 @@ export interface RegistrySummary {
 export const summarizeRegistry = (variable: Variable): RegistrySummary => summaryOf(registryIn(variable))
 
 /**
- * The numbers of the fields are those of apache/mesos src/master/registry.proto,
- * include/mesos/mesos.proto and include/mesos/quota/quota.proto.
+ * Decodes the registry. The field numbers are from apache/mesos src/master/registry.proto, include/mesos/mesos.proto
+ * and include/mesos/quota/quota.proto.
  */
 function registryIn(variable: Variable): Registry {
   const whole = messageIn(variable, registryVariable)
@@ -168,7 +168,7 @@ function lostIn(agent: WireMessage): z.output<typeof lost> {
 
 const amountIn = (scalar: WireMessage) => ({ value: scalar.required(scalar.double(1), 'value') })
 
-/** A map is a repeated message of key and value. */
+/** Protobuf encodes a map as repeated messages of key and value. */
 const amountsIn = (message: WireMessage, number: number, name: string) =>
   Object.fromEntries(
     message

@@ -5,11 +5,11 @@ import { type FilePosition, LogDamage } from './damage.ts'
 import { WireMessage } from './protobuf.ts'
 import { type LogAction, readOperation, readRecord, type Status } from './records.ts'
 
-/** If a replica lacks more positions, they are not listed. */
+/** A replica that lacks more positions than this is reported as damaged instead of listing them. */
 const mostHoles = 100_000
 
 export interface Variable {
-  /** New with every change. */
+  /** A version id that changes with every write. */
   readonly uuid: string
   readonly value: Uint8Array
   readonly position: number
@@ -21,7 +21,7 @@ export const messageIn = ({ value, position }: Variable, name: string): WireMess
 
 export interface Replica {
   readonly status: Status
-  /** Both are 0 in a log that was never written. */
+  /** The first and last position. Both are 0 in a log that was never written. */
   readonly begin: number
   readonly end: number
   /** Positions from begin to end that this replica lacks. */
@@ -32,10 +32,7 @@ export interface Replica {
   readonly tornTails: readonly FilePosition[]
 }
 
-/**
- * Checks every checksum, record and learned append.
- * @throws LogDamage
- */
+/** Reads a replica, and checks every checksum, record and learned append. @throws LogDamage */
 export function readReplica(files: Files): Replica {
   return replicaOf(readLevelDb(files))
 }

@@ -6,8 +6,8 @@ import { readRecord } from './records.ts'
 import { readReplica } from './replica.ts'
 
 /**
- * apache/mesos src/messages/log.proto: a record of type ACTION, and `learned: true` at the end of
- * an action.
+ * The protobuf bytes for a record of type ACTION, and for `learned: true` at the end of an action (apache/mesos
+ * src/messages/log.proto).
  */
 const typeAction = Buffer.from([0x08, 2])
 const fieldAction = Buffer.from([0x1a])
@@ -19,8 +19,8 @@ function learned({ value, place }: LiveValue): Buffer {
 }
 
 /**
- * The last writes may have been acknowledged although this replica had not learned so yet. They are
- * kept: every master gets this copy, so no other value can be chosen.
+ * Marks the last writes as learned, because they may have been acknowledged before this replica learned of it. Keeping
+ * them is safe: every master gets this copy, so no other value can be chosen.
  */
 export function settleEnd(files: Files): { readonly files: Files; readonly settled: readonly number[] } {
   const { end, unlearned } = readReplica(files)
@@ -32,7 +32,7 @@ export function settleEnd(files: Files): { readonly files: Files; readonly settl
   const values = [...readLevelDb(files).values].flatMap(([key, live]): (readonly [string, Uint8Array])[] => {
     const record = readRecord(key, live)
     if (record.kind !== 'action' || record.position < from) return [[key, live.value]]
-    if (record.deed === undefined) return [] // promised, and nothing accepted
+    if (record.deed === undefined) return [] // Drop a position that was only promised and has no value.
     settled.push(record.position)
     return [[key, learned(live)]]
   })

@@ -6,7 +6,7 @@ import { isOpen, OPEN_ACL } from './acl.ts'
 /** world:anyone:cdrwa has this id in every snapshot and is in no table. */
 export const OPEN_ACL_ID = -1
 
-/** The ids of a snapshot's own ACL table, from 1 on. */
+/** Assigns the ids of a snapshot's ACL table, starting at 1. */
 export class AclIds {
   readonly #ids = new Map<string, number>()
   readonly #lists: (readonly Acl[])[] = []
@@ -16,7 +16,7 @@ export class AclIds {
     return this.#lists
   }
 
-  /** Faster for lists that many znodes share. */
+  /** Like `idOf`, but cached by array identity, which is faster for lists that many znodes share. */
   idOfShared(acl: readonly Acl[]): number {
     const known = this.#shared.get(acl)
     if (known !== undefined) return known
@@ -35,7 +35,7 @@ export class AclIds {
     return id
   }
 
-  /** Undefined for an unknown id. */
+  /** Returns the ACL with this id, or undefined if the id is unknown. */
   list(id: number): readonly Acl[] | undefined {
     return id === OPEN_ACL_ID ? OPEN_ACL : this.#lists[id - 1]
   }

@@ -1,6 +1,9 @@
 // ACLs of znodes.
 
-/** `perms`: READ 1, WRITE 2, CREATE 4, DELETE 8, ADMIN 16. Strings have one character per byte. */
+/**
+ * One ACL entry. The bits of `perms` are READ 1, WRITE 2, CREATE 4, DELETE 8, ADMIN 16. Strings have one character per
+ * byte.
+ */
 export interface Acl {
   readonly perms: number
   readonly scheme: string
@@ -19,10 +22,10 @@ export const sameAcl = (one: readonly Acl[], other: readonly Acl[]): boolean =>
       return against?.perms === perms && against.scheme === scheme && against.id === id
     }))
 
-/** As a Jute vector. */
+/** The open ACL, serialized as a Jute vector. */
 const OPEN_BYTES = Buffer.from('\0\0\0\x01\0\0\0\x1f\0\0\0\x05world\0\0\0\x06anyone', 'latin1')
 
-/** The length of the open ACL if it is at `at`, otherwise 0. */
+/** Returns the length of the serialized open ACL if it starts at `at`, otherwise 0. */
 export function openAclAt(bytes: Uint8Array, at: number, end: number): number {
   if (end - at < OPEN_BYTES.length) return 0
   for (let offset = 0; offset < OPEN_BYTES.length; offset++) if (bytes[at + offset] !== OPEN_BYTES[offset]) return 0

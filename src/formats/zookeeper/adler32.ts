@@ -7,19 +7,21 @@ const MODULUS = 65_521
  */
 const BYTES_AT_ONCE = 80
 
-/** `before` is the checksum so far: 1 at the start of a file or record. */
+/**
+ * Computes the checksum of a byte range. `before` is the checksum so far, which is 1 at the start of a file or record.
+ */
 export const adler32 = (bytes: Uint8Array, start = 0, end = bytes.length, before = 1): number =>
   adler32Of(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), start, end, before)
 
-/** Saves creating a view, which counts with millions of small records. */
+/** Like `adler32`, but takes an existing DataView. Not creating one matters with millions of small records. */
 export function adler32Of(bytes: DataView, start: number, end: number, before = 1): number {
   let low = before & 0xffff
   let high = before >>> 16
   let at = start
   for (const last = end - BYTES_AT_ONCE; at <= last; ) {
-    let even = 0 // bytes 0 and 2 of each four
-    let odd = 0 // bytes 1 and 3
-    let evens = 0 // sums of the sums: how often the high sum contains each byte
+    let even = 0 // Sums of bytes 0 and 2 of each group of four.
+    let odd = 0 // Sums of bytes 1 and 3.
+    let evens = 0 // Running sums of those sums, which give how often the high sum contains each byte.
     let odds = 0
     for (const stop = at + BYTES_AT_ONCE; at < stop; at += 4) {
       const four = bytes.getInt32(at, true)
@@ -29,7 +31,7 @@ export function adler32Of(bytes: DataView, start: number, end: number, before = 
       odds = (odds + odd) | 0
     }
     const sums = (evens & 0xffff) + (evens >>> 16) + (odds & 0xffff) + (odds >>> 16)
-    // `sums` counts each byte like the first of its four. The others are in it once, twice, three
+    // `sums` weights each byte like the first of its group of four, so the other three are counted one, two and three
     // times too often.
     const tooOften = (odd & 0xffff) + 2 * (even >>> 16) + 3 * (odd >>> 16)
     high = (high + BYTES_AT_ONCE * low + 4 * sums - tooOften) % MODULUS

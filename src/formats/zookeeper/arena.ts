@@ -1,16 +1,16 @@
-// Memory for millions of small pieces of bytes, without an object for each.
+// An allocator for millions of small byte ranges, without an object for each.
 
 const BLOCK_BYTES = 1024 * 1024
-/** Places are multiples of this, so that they fit into 32 bits. */
+/** Addresses count in units of this many bytes, so that they fit into 32 bits. */
 const UNIT = 8
 const UNITS_PER_BLOCK = BLOCK_BYTES / UNIT
-/** Larger pieces have a block of their own, which is freed with them. */
+/** A larger allocation gets its own block, which is freed with it. */
 const LARGEST_SHARED = BLOCK_BYTES / 8
 const MOST_BLOCKS = 2 ** 32 / UNITS_PER_BLOCK
 
 export class Block {
   readonly bytes: Buffer
-  /** On the same bytes. */
+  /** A view of the same memory as `bytes`. */
   readonly view: DataView
 
   constructor(size: number) {
@@ -25,13 +25,14 @@ export class Arena {
   readonly #blocks: Block[] = [NOTHING]
   readonly #freeBlocks: number[] = []
   /**
-   * By size in units: the place of a free piece. Its first bytes hold the place of the next one.
+   * Free lists by size in units. Each holds the address of a free piece, whose first bytes hold the address of the
+   * next.
    */
   readonly #free = new Uint32Array(LARGEST_SHARED / UNIT + 1)
   #shared = 0
   #used = BLOCK_BYTES
 
-  /** Returns a place, which is never 0. The piece has `sizeFor(bytes)` bytes. */
+  /** Allocates `sizeFor(bytes)` bytes and returns their address, which is never 0. */
   take(bytes: number): number {
     const size = sizeFor(bytes)
     if (size > LARGEST_SHARED) return this.#add(size) * UNITS_PER_BLOCK
@@ -50,7 +51,7 @@ export class Arena {
     return place
   }
 
-  /** `bytes`: as in `take`. */
+  /** Frees a piece. `bytes` must be the size that was passed to `take`. */
   release(place: number, bytes: number): void {
     const size = sizeFor(bytes)
     if (size > LARGEST_SHARED) {
@@ -67,7 +68,7 @@ export class Arena {
     return this.#blocks[place >>> 17] ?? NOTHING
   }
 
-  /** Its offset in the block. */
+  /** Returns the offset of an address within its block. */
   start(place: number): number {
     return (place & (UNITS_PER_BLOCK - 1)) * UNIT
   }
@@ -86,8 +87,8 @@ export class Arena {
 }
 
 /**
- * Only a few sizes, so that free pieces can be reused: multiples of 8 up to 512, then eight steps
- * per doubling.
+ * Rounds up to one of a few sizes, so that freed pieces can be reused: multiples of 8 up to 512, then eight steps per
+ * doubling.
  */
 export function sizeFor(bytes: number): number {
   if (bytes <= 512) return Math.max(UNIT, Math.ceil(bytes / UNIT) * UNIT)

@@ -19,6 +19,6 @@ export function int64(bytes: Uint8Array, at: number): bigint {
   return eight.getBigInt64(0)
 }
 
-/** For longs that a number can hold, such as times in ms. */
+/** Reads a long that is known to fit into a number, such as a time in ms. */
 export const time64 = (bytes: Uint8Array, at: number): number =>
   int32(bytes, at) * 0x1_0000_0000 + uint32(bytes, at + 4)

@@ -1,4 +1,4 @@
-// A range of bytes, without copying or decoding them.
+// A view of a range of bytes that neither copies nor decodes them.
 
 export class Span {
   readonly bytes: Buffer
@@ -15,7 +15,7 @@ export class Span {
     return this.end - this.start
   }
 
-  /** One character per byte, like the keys of the tree. */
+  /** Decodes the range with one character per byte, like the keys of the tree. */
   latin1(): string {
     return this.bytes.toString('latin1', this.start, this.end)
   }
@@ -26,7 +26,7 @@ export class Span {
     return all < 0x80
   }
 
-  /** Its index in `bytes`; below `start` if there is none. */
+  /** The index of the last slash in `bytes`, or a value below `start` if there is none. */
   get lastSlash(): number {
     return lastSlash(this.bytes, this.start, this.end)
   }

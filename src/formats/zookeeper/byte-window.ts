@@ -7,11 +7,11 @@ type Pieces = AsyncIterable<Uint8Array>
 const NOTHING = Buffer.alloc(0)
 
 /**
- * Holds the bytes that have arrived and were not yet taken. Views into `bytes` stay valid until
- * `fill` waits for more, so a piece has to be valid only until the next one is asked for.
+ * Holds the bytes that have arrived but were not consumed yet. Views into `bytes` stay valid until `fill` waits for
+ * more, so a source chunk needs to be valid only until the next one is requested.
  */
 export class ByteWindow {
-  /** Those from `at` on are not yet taken. */
+  /** The buffered bytes. Those from `at` on have not been consumed yet. */
   bytes: Buffer = NOTHING
   view = viewOf(NOTHING)
   at = 0
@@ -45,7 +45,7 @@ export class ByteWindow {
     this.#summedTo = 0
     this.at = 0
     while (length < count) {
-      // The source may write the next piece over the last one.
+      // Copy the last chunk, because the source may reuse its buffer for the next one.
       const last = kept.pop()
       if (last) kept.push(Buffer.from(last))
       const piece = await this.#nextPiece()
@@ -71,7 +71,7 @@ export class ByteWindow {
     return this.#sum
   }
 
-  /** Closes the file or socket behind the pieces. */
+  /** Closes the underlying file or socket. */
   async close(): Promise<void> {
     await this.#pieces.return?.()
   }

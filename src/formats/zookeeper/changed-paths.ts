@@ -1,4 +1,4 @@
-// Collects which znodes the logs change. Only these must be in memory.
+// Collects the znodes that the logs change. Only those need to be held in memory.
 
 import { lastSlash, type Span } from './byte-range.ts'
 import { HashSet } from './hash-set.ts'
@@ -7,11 +7,11 @@ import type { Transaction, TxnBody } from './transaction.ts'
 
 export interface Touched {
   /**
-   * Hashes of paths, including parents of what was created or deleted. Another znode with the same
-   * hash is held too, which does no harm.
+   * Hashes of the changed paths, including the parents of created or deleted znodes. A hash collision only keeps one
+   * more znode in memory.
    */
   readonly paths: HashSet
-  /** Their ephemerals in the snapshot disappear too. */
+  /** The sessions that ended. Their ephemeral znodes in the snapshot disappear too. */
   readonly ended: Set<bigint>
 }
 
@@ -43,7 +43,7 @@ export function touch(touched: Touched, transaction: Transaction, change: TxnBod
   }
 }
 
-/** A child that comes or goes changes its parent's stat. */
+/** Creating or deleting a child also changes its parent's stat. */
 export function touchWithParent({ paths }: Touched, { bytes, start, end }: Span): void {
   paths.add(hashOf(bytes, start, end))
   paths.add(hashOf(bytes, start, Math.max(lastSlash(bytes, start, end), start)))

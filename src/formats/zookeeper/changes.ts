@@ -11,13 +11,13 @@ import { decodeLog, type LogEnd } from './transaction-log.ts'
 
 export interface LoggedChange {
   readonly zxid: bigint
-  /** In ms, by the leader's clock. */
+  /** The time in ms, by the leader's clock. */
   readonly time: number
   readonly session: bigint
   readonly op: 'create' | 'setData' | 'setAcl' | 'delete' | 'createSession' | 'closeSession'
-  /** One character per byte. Undefined for sessions. */
+  /** The path, with one character per byte. Undefined for session operations. */
   readonly path: string | undefined
-  /** Of the data after setData, of the ACL after setAcl. */
+  /** The new data version after setData, or the new ACL version after setAcl. */
   readonly version?: number
   readonly bytes?: number
   readonly ephemeral?: true
@@ -25,14 +25,17 @@ export interface LoggedChange {
   readonly sessionEnded?: true
 }
 
-/** `trouble`: transactions are missing or can't be read here; the changes continue after them. */
+/**
+ * A change or, with `trouble`, a point at which transactions are missing or unreadable. The changes continue after that
+ * point.
+ */
 export type LogStep =
   | { readonly kind: 'change'; readonly change: LoggedChange }
   | { readonly kind: 'trouble'; readonly note: Note }
 
 /**
- * Leaves out failed requests. ZooKeeper 3.4 does not log which ephemerals went with a session, so
- * they are remembered from their creation, or from the oldest whole snapshot.
+ * Yields every change, leaving out failed requests. ZooKeeper 3.4 does not log which ephemerals were deleted with a
+ * session, so they are tracked from their creation, or from the oldest intact snapshot.
  */
 export async function* changesIn(files: DataFiles, upTo?: bigint): AsyncGenerator<LogStep> {
   const { snapshots, logs } = dataFiles(files.names)
@@ -44,7 +47,7 @@ export async function* changesIn(files: DataFiles, upTo?: bigint): AsyncGenerato
     for await (const part of decodeLog(files.open(log.file))) {
       if (part.kind === 'end') {
         end = { file: log.file, end: part.end }
-        // A copy may end with half a record; damage is worth a note.
+        // A copy may normally end with half a record, so report only real damage.
         if (part.end.kind === 'damaged') yield trouble(log.file, part.end)
         continue
       }
@@ -108,7 +111,7 @@ function* effects(transaction: Transaction, change: TxnBody, owned: OwnedPaths):
       return
     }
     case 'multi':
-      if (change.changes.some(part => part.kind === 'error')) return // failed as a whole
+      if (change.changes.some(part => part.kind === 'error')) return // If one part failed, the whole multi had no effect.
       for (const part of change.changes) yield* effects(transaction, part, owned)
       return
     case 'check':

@@ -14,12 +14,12 @@ export interface WholeSnapshot {
   readonly seal: SnapshotSeal
   /** The greatest zxid in any znode's stat. The snapshot can't be older. */
   readonly latestSeen: bigint
-  /** In ms, by the leaders' clocks. */
+  /** The latest modification time of any znode, in ms by the leaders' clocks. */
   readonly latestTime: number
   readonly sizes: ZnodeSizes
 }
 
-/** Throws `DamagedFile` if anything is wrong. */
+/** Verifies a snapshot and summarizes it. @throws DamagedFile if anything is wrong */
 export async function checkSnapshot(bytes: AsyncIterable<Uint8Array>): Promise<WholeSnapshot> {
   const latestSeen = new LatestZxid()
   let latestTime = 0
@@ -46,7 +46,7 @@ export async function* plainSnapshot(
   if (compression === 'snappy') return yield* unsnappy(bytes)
   const plain = createGunzip({ chunkSize: PLAIN_BYTES })
   const feeding = feed(bytes, plain)
-  feeding.catch(() => {}) // awaited below
+  feeding.catch(() => {}) // Avoids an unhandled rejection: the promise is awaited below.
   try {
     yield* plain
   } catch (error) {
@@ -60,7 +60,10 @@ export async function* plainSnapshot(
   }
 }
 
-/** An error of the source reaches the reader of `plain`, and the caller if that reader has left. */
+/**
+ * Feeds the decompressor. An error from the source reaches the reader of `plain` or, if that reader has stopped, the
+ * caller.
+ */
 async function feed(bytes: AsyncIterable<Uint8Array>, plain: ReturnType<typeof createGunzip>): Promise<void> {
   try {
     for await (const piece of bytes) {

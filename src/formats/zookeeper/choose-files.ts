@@ -15,7 +15,7 @@ export interface LogFile {
   readonly zxid: bigint
 }
 
-/** In ascending order. Other files are left out. */
+/** Returns the snapshots and logs among the names, in ascending order of zxid. Other files are ignored. */
 export function dataFiles(files: readonly string[]): { snapshots: SnapshotName[]; logs: LogFile[] } {
   const snapshots: SnapshotName[] = []
   const logs: LogFile[] = []
@@ -32,13 +32,13 @@ export function dataFiles(files: readonly string[]): { snapshots: SnapshotName[]
   return { snapshots: snapshots.sort(ascending), logs: logs.sort(ascending) }
 }
 
-/** From the log that holds the record after `base` on. Logs do not start where snapshots do. */
+/** Returns the log that holds the record after `base`, and all later ones. Logs do not start where snapshots do. */
 export function neededLogs(logs: readonly LogFile[], base: bigint): readonly LogFile[] {
   const first = logs.findLastIndex(log => log.zxid <= base + 1n)
   return logs.slice(Math.max(first, 0))
 }
 
-/** One more, or the first of a later epoch, whose counter starts at 1. */
+/** True if `next` is `zxid` + 1, or the first zxid of a later epoch, whose counter starts at 1. */
 export function isNextZxid(zxid: bigint, next: bigint): boolean {
   return next === zxid + 1n || (next >> 32n > zxid >> 32n && (next & 0xffff_ffffn) === 1n)
 }

@@ -2,7 +2,7 @@
 
 export interface Note {
   readonly file: string
-  /** In bytes. For a compressed file, in the uncompressed stream. */
+  /** The byte offset. For a compressed file, it refers to the uncompressed stream. */
   readonly offset: number
   readonly expected: string
   readonly saw: string

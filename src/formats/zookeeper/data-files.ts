@@ -2,23 +2,23 @@
 import type { SnapshotName } from './choose-files.ts'
 import type { Note } from './damage.ts'
 
-/** A folder or an archive. Each file may be opened several times. */
+/** The data files in a folder or an archive. Each file may be opened several times. */
 export interface DataFiles {
   readonly names: readonly string[]
-  /** Each piece is valid until the next one is asked for. */
+  /** Streams a file. Each chunk is valid only until the next one is requested. */
   open(name: string): AsyncIterable<Uint8Array>
-  /** In ms; undefined if unknown. */
+  /** Returns the file's modification time in ms, or undefined if it is unknown. */
   changedAt?(name: string): number | undefined
 }
 
 export interface Proven {
   /**
-   * Both are the state at `zxid`. `exact`: nothing later is known to be lost. `up-to-damage`: later
-   * transactions are lost.
+   * Both values mean that this is the state at `zxid`. With `exact`, nothing later is known to be lost. With
+   * `up-to-damage`, later transactions are lost.
    */
   readonly claim: 'exact' | 'up-to-damage'
   readonly zxid: bigint
-  /** Undefined if it was built from the first transaction on. */
+  /** The snapshot that the state was built on. Undefined if it was replayed from the first transaction. */
   readonly base: string | undefined
   readonly transactions: number
   readonly firstTransaction: bigint | undefined
@@ -32,8 +32,8 @@ export interface Unproven {
 }
 
 /**
- * A snapshot to build on. While it was written, transactions up to `fuzzEnd` may have got into it;
- * undefined if unknown.
+ * A snapshot on which to replay logs. Transactions up to `fuzzEnd` may have been included while it was written;
+ * `fuzzEnd` is undefined if unknown.
  */
 export interface Base {
   readonly snapshot: SnapshotName | undefined
@@ -41,7 +41,7 @@ export interface Base {
   readonly znodes: number
   readonly latestSeen: bigint
   readonly fuzzEnd: bigint | undefined
-  /** Transactions after this time (ms) are behind the fuzz end; undefined if unknown. */
+  /** Transactions after this time (ms) are later than the fuzz end. Undefined if unknown. */
   readonly settledAfter: number | undefined
   readonly since36: boolean
 }

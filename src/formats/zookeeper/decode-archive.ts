@@ -1,4 +1,4 @@
-// Verifies a hot copy of ZooKeeper while it streams by.
+// Verifies a hot copy of ZooKeeper while it is streamed.
 
 import { tarEntries } from '../tar.ts'
 import { checkSnapshot, plainSnapshot } from './check-snapshot.ts'
@@ -15,23 +15,20 @@ export interface ArchiveContents {
   readonly snapshotZxid: bigint
   readonly znodesInSnapshot: number
   /**
-   * Only if the snapshot is that of a new server, so that all znodes come from the logs. No
-   * transaction is partly in such a snapshot.
+   * The number of znodes after replaying the logs. Set only if the snapshot is that of a new server, so that all znodes
+   * come from the logs. No transaction is partly in such a snapshot.
    */
   readonly znodesInLogs: number | undefined
-  /** The same at `fuzzEnd`. */
+  /** Like `znodesInLogs`, but counted at `fuzzEnd`. */
   readonly znodesAtFuzzEnd: number | undefined
   readonly largest: LargestZnode
-  /** `lastZxid` is the last transaction that is reached without a gap. */
+  /** The first transaction after the snapshot. `lastZxid` is the last one that is reached without a gap. */
   readonly firstZxid: bigint | undefined
   readonly lastZxid: bigint
   readonly records: number
-  /**
-   * The archive gives exactly the state at this zxid. Undefined if it gives none; then `notes` say
-   * why.
-   */
+  /** The zxid whose exact state the archive reproduces. Undefined if there is none, and then `notes` say why. */
   readonly exactAt: bigint | undefined
-  /** Whether transactions are known to be missing behind `lastZxid`. */
+  /** True if transactions are known to be missing after `lastZxid`. */
   readonly broken: boolean
   readonly digest: DigestVerdict
   readonly notes: readonly Note[]
@@ -39,9 +36,8 @@ export interface ArchiveContents {
 
 export interface ArchiveOptions {
   /**
-   * The member's zxid after the snapshot was linked and before the logs were. 'at rest': ZooKeeper
-   * does not run, so the logs themselves must show that they continue after the snapshot was
-   * written.
+   * The member's zxid after the snapshot was hard-linked and before the logs were. With 'at rest', ZooKeeper is not
+   * running, so the logs themselves must show that they continue after the snapshot was written.
    */
   readonly fuzzEnd: bigint | 'at rest'
 }

@@ -12,9 +12,9 @@ const rangeBytes = 24 * 1024 * 1024
 
 export interface ZnodeDifference {
   readonly path: string
-  /** `stat`: same data and ACL, but it was written again or its children changed. */
+  /** The kind of change. `stat` means the same data and ACL, but the znode was rewritten or its children changed. */
   readonly change: 'created' | 'deleted' | 'data' | 'acl' | 'data and acl' | 'stat'
-  /** On either side. */
+  /** True if the znode is ephemeral on either side. */
   readonly ephemeral: boolean
   readonly before: ZnodeInShort | undefined
   readonly after: ZnodeInShort | undefined
@@ -28,14 +28,14 @@ interface ZnodeInShort {
   readonly mtime: number
 }
 
-/** `wanted` gets keys of the tree. */
+/** Yields the znodes that differ between two trees. `wanted` filters them by tree key. */
 export async function* diffStates(
   before: DataTree,
   after: DataTree,
   wanted: (key: string) => boolean = () => true,
 ): AsyncGenerator<ZnodeDifference> {
   const { has, bytes } = await findPossibleDifferences(before, after, wanted)
-  // Small differences are held at once, large ones in ranges.
+  // A small set of differences is loaded at once, and a large one in ranges.
   const held = bytes < littleBytes ? Number.POSITIVE_INFINITY : rangeBytes
   const olds = sortedZnodes(before, has, held)
   const news = sortedZnodes(after, has, held)

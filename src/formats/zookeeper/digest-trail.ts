@@ -16,7 +16,7 @@ export const digestOfNewTree = (zxid: bigint): DigestAt => ({ zxid, tree: digest
 export const digestAfter = ({ zxid, digest }: Transaction): DigestAt | undefined =>
   digest && knownDigest(digest.version) ? { zxid, tree: digest.tree } : undefined
 
-/** Whether the leader had this tree too. Undefined if the transaction says nothing about it. */
+/** True if the transaction shows that the leader had the same tree. Undefined if it shows nothing either way. */
 export function isLeadersDigest(own: DigestAt, transaction: Transaction): boolean | undefined {
   const { zxid, change } = transaction
   const keepsTree = change.kind === 'createSession' || (change.kind === 'closeSession' && change.paths?.length === 0)
@@ -25,17 +25,17 @@ export function isLeadersDigest(own: DigestAt, transaction: Transaction): boolea
 }
 
 /**
- * `matches`: snapshot and logs make the tree that the last record describes. Otherwise only building
- * the tree can tell: later writes may have replaced what `differs`. `none`: the logs have no digests.
+ * `matches`: the snapshot and logs produce the tree that the last record describes. `none`: the logs have no digests.
+ * For the other values only building the tree can tell, because later writes may have replaced what `differs`.
  */
 export type DigestVerdict = 'none' | 'matches' | 'differs' | 'unknown'
 
-/** Give it the records of logs without a gap, in order. */
+/** Tracks the tree digest along the logs. Pass it the records in order and without a gap. */
 export class DigestTrail {
   verdict: DigestVerdict = 'none'
   #own: DigestAt | undefined
 
-  /** @param own the snapshot's, if it has one */
+  /** @param own the snapshot's digest, if it has one */
   constructor(own: DigestAt | undefined) {
     this.#own = own
   }
@@ -45,7 +45,7 @@ export class DigestTrail {
     const { zxid, change, digest } = transaction
     if (this.verdict === 'none' && digest) this.verdict = 'unknown'
     if (!own || zxid < own.zxid) return
-    // A new leader may have another tree, and the end of the last epoch may be lost unnoticed.
+    // A new leader may have a different tree, and the end of the previous epoch may have been lost unnoticed.
     if (this.verdict === 'matches' && zxid !== own.zxid + 1n) this.verdict = 'unknown'
     // The record of a failed request has no digest.
     if (change.kind === 'error' && !digest && (zxid === own.zxid || isNextZxid(own.zxid, zxid))) {

@@ -10,8 +10,8 @@ import { knownDigest } from './tree-digest.ts'
 const EDGE_BYTES = 16_384
 
 /**
- * `sh -c SCRIPT edges ROOT` prints lines of `NAME BASE64`: the end of the newest snapshot, and for the
- * log that has its zxid and all later ones the beginning and, unless it is the newest, the last records.
+ * `sh -c SCRIPT edges ROOT` prints lines of `NAME BASE64`. They hold the end of the newest snapshot, and the beginning
+ * of the log with its zxid and of every later log. For all logs but the newest, they also hold the last records.
  */
 export const fileEdgesScript = shell`set -eu
 LC_ALL=C
@@ -46,7 +46,10 @@ while [ $# -gt 0 ]; do
 done
 `
 
-/** Returns what suggests that the member's tree is not its leader's. It proves nothing: compare the trees. */
+/**
+ * Returns a sign that the member's tree differs from its leader's, if there is one. That is no proof: compare the trees
+ * to be sure.
+ */
 export function findDoubtInEdges(output: string): string | undefined {
   const edges = new Map(
     output.split('\n').map(line => {
@@ -58,7 +61,7 @@ export function findDoubtInEdges(output: string): string | undefined {
   const [snapshot] = snapshots
   if (!snapshot) return undefined
   const own = snapshot.compression === 'none' ? parseSnapshotEnd(edges.get(snapshot.file)?.[0]) : undefined
-  /** Undefined where the end of the log before could not be read. */
+  /** The last zxid reached so far. Undefined if the end of the previous log could not be read. */
   let reached: bigint | undefined = snapshot.zxid
   let before: DigestAt | undefined
   for (const { file, zxid } of logs) {
@@ -77,7 +80,7 @@ export function findDoubtInEdges(output: string): string | undefined {
 }
 
 const SEAL_END = Buffer.from('000000012f', 'hex')
-/** Zxid, version and digest, then a checksum and its end. */
+/** The digest section holds zxid, version and digest, followed by a checksum and an end marker. */
 const DIGEST_SECTION_BYTES = 33
 /** Since 3.9 the last zxid follows, with its own seal. */
 const ZXID_SECTION_BYTES = 21
@@ -92,7 +95,7 @@ function parseSnapshotEnd(bytes: Buffer = Buffer.alloc(0)): DigestAt | undefined
   return undefined
 }
 
-/** Checksum and length. */
+/** A record's frame consists of its checksum and its length. */
 const FRAME_BYTES = 12
 /** A record has at least its TxnHeader. */
 const SMALLEST_BODY = 32

@@ -10,14 +10,13 @@ import { decodeLog, type LogEnd, type LogRecord } from './transaction-log.ts'
 export interface Chain {
   /** The last transaction reached without a gap, or the zxid of the base. */
   readonly last: bigint
-  /** After the base. */
+  /** The first transaction after the base snapshot. */
   readonly first: bigint | undefined
-  /** After the base. */
+  /** The number of records after the base snapshot. */
   readonly records: number
   /**
-   * `clean`: padding proves that nothing is lost after `last`. `open`: the newest log ends like a
-   * copy of a live one, was not read to its end, or no log reaches the base. `broken`: something is
-   * missing.
+   * How the logs end. `clean`: padding proves that nothing is lost after `last`. `open`: the newest log ends like a
+   * copy of a live one or was not read to its end, or no log reaches the base. `broken`: something is missing.
    */
   readonly end: 'clean' | 'open' | 'broken'
   readonly since35: boolean
@@ -31,14 +30,14 @@ export interface FollowOptions {
   readonly logs: readonly LogFile[]
   readonly open: (file: string) => AsyncIterable<Uint8Array>
   readonly upTo?: bigint | undefined
-  /** In ms, by the leaders' clocks. */
+  /** Transactions after this time are known not to be in the snapshot. In ms, by the leaders' clocks. */
   readonly settledAfter?: number | undefined
   readonly onTransaction?: (transaction: Transaction) => void
-  /** Also gets those up to the base. */
+  /** Like `onTransaction`, but also called for the records up to the base. */
   readonly onRecord?: (transaction: Transaction) => void
 }
 
-/** `logs` as `neededLogs` returns them. Stops at the first gap. */
+/** Reads the logs that `neededLogs` returned, and stops at the first gap. */
 export async function followLogs(following: FollowOptions): Promise<Chain> {
   const chain = new ChainSoFar(following)
   for (const log of following.logs) {
@@ -48,7 +47,7 @@ export async function followLogs(following: FollowOptions): Promise<Chain> {
   return chain.result()
 }
 
-/** Feed it one log at a time, in ascending order. */
+/** Checks that logs continue each other. Pass it one log at a time, in ascending order. */
 export class ChainSoFar {
   readonly #base: bigint
   readonly #upTo: bigint | undefined
@@ -121,7 +120,7 @@ export class ChainSoFar {
       return
     }
     const behind = this.#seen !== undefined && zxid <= this.#seen
-    if (behind && this.#recent.holds(transaction)) return // it was applied when it came first
+    if (behind && this.#recent.holds(transaction)) return // This duplicate was already applied when it first appeared.
     if ((reached !== undefined || behind) && !isNextZxid(this.#seen ?? zxid, zxid)) {
       this.#break(log.file, offset, `transaction ${hex((this.#seen ?? 0n) + 1n)}`, hex(zxid))
       return

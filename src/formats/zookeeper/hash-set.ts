@@ -1,5 +1,4 @@
-// A compact set of 32-bit hashes.
-// It can claim to have a hash of which only another value with the same bits was added.
+// A compact set of 32-bit hashes. Hash collisions can cause false positives.
 
 const SMALLEST = 1024
 
@@ -19,7 +18,7 @@ export class HashSet {
     return this.#slots[this.#slotOf(hash || 1)] !== 0
   }
 
-  /** Also frees its memory. */
+  /** Empties the set and frees its memory. */
   clear(): void {
     this.#slots = new Uint32Array(SMALLEST)
     this.#size = 0

@@ -1,4 +1,4 @@
-// Holds the znodes of one range of paths, as their bytes in the snapshot.
+// Buffers the znodes of one range of paths, in their serialized snapshot form.
 
 import { renderPath } from './print-tree.ts'
 import { SnapshotZnode } from './snapshot-znode.ts'
@@ -10,12 +10,12 @@ const BLOCK_BYTES = 1024 * 1024
 const CHILDREN_BYTES = 4
 
 export class HeldRange {
-  /** Reused for the next range. */
+  /** These blocks are reused for the next range. */
   readonly #blocks: Buffer[] = []
   readonly #large: Buffer[] = []
   /**
-   * The position of each znode: its block's number times BLOCK_BYTES, plus its offset. Below 0: its
-   * index in #large.
+   * The position of each znode: its block's number times BLOCK_BYTES, plus its offset. A negative value refers to an
+   * entry of #large.
    */
   #places: number[] = []
   #block = 0
@@ -33,7 +33,7 @@ export class HeldRange {
 
   keep(found: SnapshotZnode, children: number, acls: AclTable): void {
     this.#acls = acls
-    // Only for ASCII paths the order of the bytes is surely the order of the text.
+    // Byte order is guaranteed to match text order only for ASCII paths.
     if (this.#inByteOrder && !found.path.isAscii) this.#inByteOrder = false
     const size = CHILDREN_BYTES + found.size
     if (size > BLOCK_BYTES) {
@@ -55,7 +55,7 @@ export class HeldRange {
     this.#at += size
   }
 
-  /** By path. */
+  /** Yields the znodes sorted by path. */
   *sorted(): Generator<{ path: string; znode: Znode }> {
     for (const place of this.#inByteOrder ? this.#byBytes() : this.#byText()) {
       const found = this.#found(place)
@@ -76,7 +76,7 @@ export class HeldRange {
     })
   }
 
-  /** Paths that are not ASCII are compared as they are shown. */
+  /** Sorts by the displayed text, which is needed if any path is not ASCII. */
   #byText(): readonly number[] {
     const named = this.#places.map(place => ({ place, path: renderPath(this.#found(place).key) }))
     return named.sort((a, b) => (a.path < b.path ? -1 : 1)).map(({ place }) => place)

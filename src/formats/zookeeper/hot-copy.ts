@@ -1,17 +1,20 @@
 // Scripts that copy a running ZooKeeper's files on its node (POSIX sh, tools of EL7).
 import { emptySnapshot } from './write-snapshot.ts'
 
-/** A shell script; write `$\\{` for the shell's own `${`. */
+/** A template tag for shell scripts. Write `$\{` for the shell's own `${`. */
 export const shell = (text: TemplateStringsArray, ...values: readonly string[]): string =>
   String.raw(text, ...values).replaceAll('$\\{', '$' + '{')
 
-/** Staging folders are beside the data. Their names end with the script's process id. */
+/** The prefix of the staging folders next to the data. Their names end with the script's process id. */
 export const STAGING_PREFIX = '.dcosctl-hot-copy.'
 
 /** Printed on stderr, with the snapshot's name, before the script waits for a line on stdin. */
 export const SNAPSHOT_LINKED = 'dcosctl-hot-copy: linked'
 
-/** The scripts take ROOT as `$1`. Unless these variables say otherwise, the data lies below it as in a backup. */
+/**
+ * Sets the data folders from ROOT (`$1`). Unless `dataDir` and `dataLogDir` are set, the layout below ROOT is that of a
+ * backup.
+ */
 export const FOLDERS = shell`root=$1
 snapshots=$\{dataDir:-$root/snapshot}/version-2
 logs=$\{dataLogDir:-$root/transactions}/version-2

@@ -1,5 +1,5 @@
-// Makes the snapshot from which a restore starts every member of an ensemble.
-// It leaves out znodes of sessions and of dcosctl, and adds those of the run that restores.
+// Builds the snapshot from which a restore starts every member of an ensemble. It leaves out ephemeral znodes and
+// dcosctl's own, and adds the znodes of the restoring run.
 
 import { OPEN_ACL } from './acl.ts'
 import { AclIds } from './acl-ids.ts'
@@ -9,7 +9,7 @@ import { CONTAINER_OWNER, shownOwner, type Znode } from './tree.ts'
 import { encodeSnapshot } from './write-snapshot.ts'
 import { isAtOrBelow, ownPath } from './znode-path.ts'
 
-/** A znode that is added to the backup's own. */
+/** A znode that is added to those in the backup. */
 export interface OwnZnode {
   readonly path: string
   readonly data: Buffer
@@ -18,24 +18,27 @@ export interface OwnZnode {
 }
 
 /**
- * The kinds of znodes that the new server knows: containers since 3.5, TTL nodes since 3.5.4 with
- * extendedTypesEnabled. Others become persistent, or the server would delete them as ephemerals of
- * a dead session.
+ * The kinds of znodes that the new server supports: containers since 3.5, and TTL nodes since 3.5.4 with
+ * extendedTypesEnabled. Unsupported ones become persistent, or the server would delete them as ephemerals of a dead
+ * session.
  */
 export type Marks = 'none' | 'containers' | 'containers-and-ttl'
 
 export interface ImageOptions {
-  /** No zxid in the image is greater than this epoch with counter 0. */
+  /** The image's epoch. No zxid in the image is greater than this epoch with counter 0. */
   readonly epoch: bigint
   readonly own: readonly OwnZnode[]
-  /** In ms, for the znodes that are added. */
+  /** The creation time of the added znodes, in ms. */
   readonly now: number
   readonly marks: Marks
-  /** For /zookeeper/config. A leader serves what it has loaded (seen on 3.8.6), and Curator's clients move to the servers named there. */
+  /**
+   * The data for /zookeeper/config. A leader serves the value that it loaded (seen on 3.8.6), and Curator's clients
+   * move to the servers named there.
+   */
   readonly config?: Buffer
 }
 
-/** Numbers of znodes that are left out, or become persistent. */
+/** The numbers of znodes that are left out of the image, are kept, or may become persistent. */
 export interface LeftOut {
   readonly ephemerals: number
   readonly containers: number
@@ -47,7 +50,7 @@ const isOwn = (key: string): boolean => isAtOrBelow(key, ownPath)
 
 export const imageName = (epoch: bigint): string => `snapshot.${(epoch << 32n).toString(16)}`
 
-/** Reads the state twice, first for the ACLs in use. */
+/** Encodes the image as a snapshot. The state is read twice, first to collect the ACLs in use. */
 export async function* encodeImage(state: DataTree, options: ImageOptions): AsyncGenerator<Buffer> {
   const acls = new AclIds()
   for await (const batch of imageZnodes(state, options)) {
@@ -56,7 +59,7 @@ export async function* encodeImage(state: DataTree, options: ImageOptions): Asyn
   yield* encodeSnapshot(acls, imageZnodes(state, options))
 }
 
-/** `kib` is an upper limit for its size. */
+/** Counts the image's znodes. `kib` is an upper bound for its size. */
 export async function measureImage(state: DataTree): Promise<{ leftOut: LeftOut; kib: number }> {
   const leftOut = { ephemerals: 0, containers: 0, ttl: 0, kept: 0 }
   let bytes = 64 * 1024 * 1024

@@ -1,4 +1,4 @@
-// Builds the tree at an exact zxid from ZooKeeper's files, and proves it.
+// Builds the tree at an exact zxid from ZooKeeper's files, and verifies that it is complete.
 
 import { nothingTouched, touch } from './changed-paths.ts'
 import { checkSnapshot, plainSnapshot, type WholeSnapshot } from './check-snapshot.ts'
@@ -10,14 +10,14 @@ import { DataTree } from './large-state.ts'
 import type { ReplayRules } from './replay.ts'
 
 export interface InspectOptions {
-  /** By default the last transaction. */
+  /** The zxid to stop at. Defaults to the last transaction. */
   readonly upTo?: bigint | undefined
   /**
-   * The last transaction that may be in the newest snapshot: what `srvr` said after it was
+   * The last transaction that may be in the newest snapshot: the zxid that `srvr` reported after the snapshot was
    * complete.
    */
   readonly fuzzEnd?: bigint | undefined
-  /** By default those of the version that wrote the files. */
+  /** The replay rules. Defaults to those of the version that wrote the files. */
   readonly rules?: ReplayRules
 }
 
@@ -28,28 +28,25 @@ export interface InspectedState extends Proven {
 export type Inspection = InspectedState | Unproven
 
 /**
- * The clocks of the member that wrote a snapshot and of the leader differ by less than this: DC/OS
- * does not start ZooKeeper on a node whose clock is wrong.
+ * The largest clock difference between the member that wrote a snapshot and the leader. DC/OS does not start ZooKeeper
+ * on a node whose clock is wrong.
  */
 const CLOCKS_DIFFER_MS = 10_000
 
 /**
- * A time (ms) after which no transaction is partly in the snapshot; undefined if the file's time
- * can't be right.
+ * Returns a time (ms) after which no transaction can be partly in the snapshot, or undefined if the file's time is
+ * implausible.
  */
 export function settledAfterOf(
   changedAt: number | undefined,
   { latestSeen, latestTime }: Pick<WholeSnapshot, 'latestSeen' | 'latestTime'>,
 ): number | undefined {
-  if (latestSeen === 0n) return 0 // the tree of a new server
+  if (latestSeen === 0n) return 0 // The snapshot is the empty tree of a new server.
   const believable = changedAt !== undefined && latestTime > 0 && changedAt > latestTime - CLOCKS_DIFFER_MS
   return believable ? changedAt + CLOCKS_DIFFER_MS : undefined
 }
 
-/**
- * Uses the newest snapshot from which a state can be proven. Throws only if the files can't be
- * read.
- */
+/** Builds the state from the newest snapshot that gives a verifiable one. Throws only if the files can't be read. */
 export async function inspect(files: DataFiles, options: InspectOptions = {}): Promise<Inspection> {
   const { snapshots, logs } = dataFiles(files.names)
   const refused = (reason: string, notes: readonly Note[]): Unproven => ({ claim: 'none', reason, notes })
@@ -114,9 +111,9 @@ export async function inspect(files: DataFiles, options: InspectOptions = {}): P
 }
 
 interface CheckedSnapshot extends WholeSnapshot {
-  /** The last transaction that may be partly in it, as recorded since 3.6. */
+  /** The last transaction that may be partly in the snapshot, which ZooKeeper records since 3.6. */
   readonly recordedEnd: bigint | undefined
-  /** See `Base`. */
+  /** The time after which no transaction is partly in the snapshot; see `Base`. */
   readonly settledAfter: number | undefined
 }
 
@@ -129,13 +126,13 @@ export async function checkNamedSnapshot(
   const recorded = whole.seal.digestZxid ?? 0n
   return {
     ...whole,
-    // Like the server, ignores one below the name. 0 means unknown.
+    // Like the server, ignore a recorded zxid below the one in the file name. 0 means unknown.
     recordedEnd: recorded > 0n && recorded >= zxid ? recorded : undefined,
     settledAfter: settledAfterOf(files.changedAt?.(file), whole),
   }
 }
 
-/** Newest first. Damaged snapshots are noted and left out. */
+/** Yields the snapshots to build on, newest first. Damaged ones are reported to `note` and skipped. */
 export async function* listBases(
   files: DataFiles,
   snapshots: readonly SnapshotName[],
@@ -154,7 +151,7 @@ export async function* listBases(
       continue
     }
     const { seal, recordedEnd, ...rest } = whole
-    // One server writes one snapshot at a time: when the next one began, this one was complete.
+    // A server writes one snapshot at a time, so this one was complete when the next began.
     const fuzzEnd = (newest ? options.fuzzEnd : undefined) ?? recordedEnd ?? snapshots[index + 1]?.zxid
     newest = false
     yield { ...rest, snapshot, zxid: snapshot.zxid, znodes: seal.znodes, fuzzEnd, since36: seal.digestZxid !== null }
@@ -176,7 +173,7 @@ export async function* listBases(
   return undefined
 }
 
-/** Why the tree would not be the state at the end of the logs. */
+/** Returns the reason why the tree might not be the state at the end of the logs, if there is one. */
 function doubts(base: Base, chain: Chain): Note | undefined {
   const file = base.snapshot?.file ?? 'the logs'
   const reached = `logs up to ${hex(chain.last)}`

@@ -5,7 +5,7 @@ import { int32, int64, time64, uint64 } from './big-endian.ts'
 import { Span } from './byte-range.ts'
 import { DamagedFile } from './damage.ts'
 
-/** One character per byte ('latin1'), so that text can be written back unchanged. */
+/** A string with one character per byte ('latin1'), so that text can be written back unchanged. */
 export type ByteString = string
 
 /** Reads one record in place. Throws `DamagedFile` with offsets counted from `origin`. */
@@ -35,17 +35,17 @@ export class JuteReader {
     return int32(this.bytes, this.#pass(4, 'an int'))
   }
 
-  /** Signed. */
+  /** Reads a signed long. */
   long(): bigint {
     return int64(this.bytes, this.#pass(8, 'a long'))
   }
 
-  /** For zxids and session ids, which may have bit 63 set. */
+  /** Reads an unsigned long, as needed for zxids and session ids, which may have bit 63 set. */
   unsignedLong(): bigint {
     return uint64(this.bytes, this.#pass(8, 'a long'))
   }
 
-  /** In ms. */
+  /** Reads a time in ms. */
   time(): number {
     return time64(this.bytes, this.#pass(8, 'a time'))
   }
@@ -65,25 +65,25 @@ export class JuteReader {
     return this.bytes.toString('latin1', start, this.at)
   }
 
-  /** Like `buffer`, but cheaper. */
+  /** Like `buffer`, but returns a span, which is cheaper. */
   span(): Span | null {
     const start = this.#counted()
     return start === -1 ? null : new Span(this.bytes, start, this.at)
   }
 
-  /** Like `string`, but cheaper. */
+  /** Like `string`, but returns a span, which is cheaper. */
   text(): Span {
     const start = this.#string()
     return new Span(this.bytes, start, this.at)
   }
 
-  /** A reader for the content of a buffer. */
+  /** Returns a reader for the content of the next buffer field. */
   within(): JuteReader {
     const start = this.#counted()
     return new JuteReader(this.bytes, start === -1 ? this.at : start, this.at, this.#origin)
   }
 
-  /** Null if the count is -1. */
+  /** Reads a vector. Returns null if its count is -1. */
   vector<T>(element: () => T): T[] | null {
     const start = this.offset
     const count = this.int()
@@ -98,7 +98,7 @@ export class JuteReader {
     return { perms: this.int(), scheme: this.string(), id: this.string() }
   }
 
-  /** The open ACL is always the same object. */
+  /** Reads a list of ACL entries. The open ACL is always returned as the same object. */
   acls(): readonly Acl[] | null {
     const open = openAclAt(this.bytes, this.at, this.end)
     if (open === 0) return this.vector(() => this.acl())
@@ -106,7 +106,7 @@ export class JuteReader {
     return OPEN_ACL
   }
 
-  /** Skips a length and as many bytes, and returns where these begin; -1 for null. */
+  /** Skips a length-prefixed field, and returns the offset of its bytes, or -1 for null. */
   #counted(): number {
     const start = this.offset
     const length = this.int()
@@ -133,8 +133,8 @@ export class JuteReader {
 }
 
 /**
- * As ZooKeeper shows it. Java writes a character beyond the BMP as two surrogates of three bytes,
- * and reads each as U+FFFD (org.apache.jute.BinaryOutputArchive.stringToByteBuffer).
+ * Decodes text the way ZooKeeper shows it. Java writes a character beyond the BMP as two surrogates of three bytes, and
+ * reads each as U+FFFD (org.apache.jute.BinaryOutputArchive.stringToByteBuffer).
  */
 export function renderText(text: ByteString): string {
   if (isAscii(text)) return text
@@ -147,7 +147,7 @@ export function renderText(text: ByteString): string {
   return shown.toString('utf8')
 }
 
-/** Most are, and there may be millions. */
+/** A fast path: most strings are ASCII, and there may be millions. */
 function isAscii(text: ByteString): boolean {
   for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) > 0x7f) return false
   return true

@@ -1,5 +1,5 @@
-// A state in bounded memory: only znodes that the logs change are held.
-// All others are read from the snapshot each time they are needed.
+// A ZooKeeper tree in bounded memory. Only the znodes that the logs change are held; all others are read from the
+// snapshot whenever they are needed.
 
 import { type Touched, touchWithParent } from './changed-paths.ts'
 import { plainSnapshot } from './check-snapshot.ts'
@@ -24,9 +24,9 @@ const CREATED_AT_ONCE = 1024
 
 export type Keyed = readonly [key: string, znode: Znode]
 
-/** Views, valid until the next batch. */
+/** A batch of znodes from the snapshot. They are views, valid only until the next batch. */
 export interface ZnodeBatch {
-  /** The position of the first one in the snapshot. */
+  /** The index of the batch's first znode in the snapshot. */
   readonly first: number
   readonly znodes: readonly SnapshotZnode[]
   readonly acls: AclTable
@@ -39,9 +39,9 @@ export class DataTree {
   readonly #files: DataFiles
   readonly #base: Base
   readonly #untouched: Untouched
-  /** By position: 1 if the znode is in `tree`. */
+  /** For each snapshot index, 1 if the znode is in `tree`. */
   readonly #held: Uint8Array
-  /** By position: the number of children. */
+  /** For each snapshot index, the znode's number of children. */
   readonly #children: Uint32Array
 
   constructor(files: DataFiles, base: Base, rules: ReplayRules) {
@@ -69,19 +69,19 @@ export class DataTree {
     return this.#base.znodes
   }
 
-  /** Where to cut the paths so that about `atMost` bytes are held at a time. */
+  /** Returns the paths at which to split the tree into ranges of about `atMost` bytes. */
   cuts(atMost: number): string[] {
     return this.#untouched.cuts(atMost)
   }
 
-  /** Most data are views: copy what you keep. */
+  /** Yields every znode. Most data buffers are temporary views, so copy what you keep. */
   async *znodes(): AsyncGenerator<Keyed> {
     for await (const batch of this.parentsFirst()) yield* batch
   }
 
   /**
-   * In batches, parents before their children: the snapshot's order, then what the logs created.
-   * Data are views: copy what you keep.
+   * Yields the znodes in batches, parents before children: first in snapshot order, then those that the logs created.
+   * Data buffers are temporary views, so copy what you keep.
    */
   async *parentsFirst(): AsyncGenerator<readonly Keyed[]> {
     const { znodes } = this.tree
@@ -104,19 +104,19 @@ export class DataTree {
     yield* this.#created(given)
   }
 
-  /** Whether the logs change this znode. Then it is in the tree, unless they deleted it. */
+  /** True if the logs change this znode. It is then in `tree`, unless they deleted it. */
   isHeld(place: number): boolean {
     return this.#held[place] === 1
   }
 
-  /** For a znode that is not held. */
+  /** Returns the number of children of a znode that the logs don't change. */
   childrenAt(place: number): number {
     return this.#children[place] ?? 0
   }
 
   /**
-   * Builds the state at `last`; `touched` is what the logs change.
-   * @throws DamagedFile, also if no server can have had this state
+   * Builds the state at `last`. `touched` holds the paths that the logs change.
+   * @throws DamagedFile, including if no server can have had this state
    */
   async build(touched: Touched, logs: readonly LogFile[], last: bigint): Promise<void> {
     let digest: Transaction['digest'] = null
@@ -135,7 +135,7 @@ export class DataTree {
     this.#refuseDoubtful(digest, last)
   }
 
-  /** Builds whatever the transactions of `replay` make of the snapshot. @throws DamagedFile */
+  /** Applies the transactions of `replay` to the snapshot, without verifying the result. @throws DamagedFile */
   async buildUnproven(
     touched: Touched,
     replay: (apply: (transaction: Transaction) => void) => Promise<unknown>,
@@ -149,7 +149,7 @@ export class DataTree {
     if (touched.ended.size > 0) await this.#touchEphemerals(touched)
     const { znodes } = this.tree
     const lineage = new Lineage()
-    /** By handle. */
+    /** The snapshot index of each held znode, by handle. */
     const places: number[] = []
     for await (const { first, znodes: batch, acls } of this.snapshot(this.tree.sessions)) {
       for (const [index, found] of batch.entries()) {
@@ -165,12 +165,12 @@ export class DataTree {
         if (parent !== undefined) this.#children[parent] = this.childrenAt(parent) + 1
       }
     }
-    touched.paths.clear() // from here on #held says it
+    touched.paths.clear() // From here on, #held has this information.
     if (!lineage.depthFirst) await this.#countByName()
     for (const handle of znodes.handles()) znodes.addChildren(handle, this.childrenAt(places[handle] ?? 0))
   }
 
-  /** Servers count usage below a quota without transactions. */
+  /** Recomputes quota usage, which servers update without transactions. */
   async #settleQuotas(): Promise<void> {
     const usages = limitedPaths(this.tree).map(path => new Usage(path))
     if (usages.length === 0) return
@@ -211,7 +211,7 @@ export class DataTree {
     }
   }
 
-  /** The znodes that were not `given`, by path. */
+  /** Yields the znodes that are not marked in `given`, sorted by path. */
   *#created(given: Uint8Array): Generator<readonly Keyed[]> {
     const { znodes } = this.tree
     const created: { readonly key: string; readonly handle: Handle }[] = []
@@ -222,7 +222,7 @@ export class DataTree {
     }
   }
 
-  /** Ephemerals disappear with their sessions, though no transaction names them. */
+  /** Marks the ephemerals of ended sessions as changed. They disappear even though no transaction names them. */
   async #touchEphemerals(touched: Touched): Promise<void> {
     for await (const { znodes } of this.snapshot()) {
       for (const found of znodes) {
@@ -231,7 +231,7 @@ export class DataTree {
     }
   }
 
-  /** For snapshots that are not in depth-first order: finds parents by their names. */
+  /** Counts children by path name, for snapshots that are not in depth-first order. */
   async #countByName(): Promise<void> {
     this.#children.fill(0)
     const counts = new Map<string, number>()

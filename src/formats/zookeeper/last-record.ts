@@ -1,7 +1,9 @@
 // Finds the last transaction in a log.
 import { decodeLog } from './transaction-log.ts'
 
-/** Undefined if there is none. ZooKeeper would not read on after a damaged record either. */
+/**
+ * Returns the zxid of the log's last record, or undefined if it has none. Like ZooKeeper, it stops at a damaged record.
+ */
 export async function lastRecordOf(bytes: AsyncIterable<Uint8Array>): Promise<bigint | undefined> {
   let last: bigint | undefined
   for await (const part of decodeLog(bytes)) {

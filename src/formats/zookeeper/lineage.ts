@@ -8,16 +8,13 @@ import type { SnapshotZnode } from './snapshot-znode.ts'
 export class Lineage {
   /** The path of the last znode, which contains those of its ancestors. */
   #path = Buffer.alloc(1024)
-  /**
-   * Length of the path and position in the snapshot, for the znode and its ancestors, from the root
-   * on.
-   */
+  /** The path lengths and snapshot indexes of the znode and its ancestors, starting at the root. */
   readonly #lengths: number[] = []
   readonly #places: number[] = []
   /** False once a parent was not among the ancestors. */
   depthFirst = true
 
-  /** The parent's position; undefined for the root, or if the order does not tell. */
+  /** Returns the parent's snapshot index. Undefined for the root, or if the order does not reveal it. */
   parentOf(znode: SnapshotZnode, place: number): number | undefined {
     const { bytes, pathStart, pathEnd } = znode
     if (pathStart === pathEnd) {

@@ -1,5 +1,5 @@
-// Builds the tree that a server makes of its files, right or wrong.
-// Unlike `inspect`, a server passes over lost transactions (apache/zookeeper FileTxnSnapLog.restore).
+// Builds the tree that a server would load from its files, even if it is wrong. Unlike `inspect`, a server skips lost
+// transactions (apache/zookeeper FileTxnSnapLog.restore).
 import { nothingTouched, touch } from './changed-paths.ts'
 import { dataFiles, higherZxid, neededLogs } from './choose-files.ts'
 import { DamagedFile, hex } from './damage.ts'
@@ -9,10 +9,13 @@ import { DataTree } from './large-state.ts'
 import type { Transaction } from './transaction.ts'
 import { decodeLog } from './transaction-log.ts'
 
-/** `isRace`: the files were copied at the wrong moment, and another copy may do. */
+/**
+ * The tree, or the reason for failure. `isRace` means that the files were copied at a bad moment, and another copy may
+ * work.
+ */
 export type LoadedTree = { readonly state: DataTree } | { readonly why: string; readonly isRace: boolean }
 
-/** @param zxid one that the server had applied before its files were copied */
+/** Builds the tree up to `zxid`, which the server must have applied before its files were copied. */
 export async function loadTree(files: DataFiles, zxid: bigint): Promise<LoadedTree> {
   const { snapshots, logs } = dataFiles(files.names)
   const { value: base } = await listBases(files, snapshots, logs, {}, () => {}).next()
@@ -26,7 +29,7 @@ export async function loadTree(files: DataFiles, zxid: bigint): Promise<LoadedTr
     touch(touched, transaction)
     since35 ||= transaction.since35
   })
-  // No log has the zxid of a leader that has written nothing yet.
+  // If a new leader has written nothing yet, its zxid is in no log.
   if (last !== zxid && (zxid & 0xffff_ffffn) !== 0n) return { why: `its logs end at ${hex(last)}`, isRace: true }
   const state = new DataTree(files, base, since35 ? '3.6' : '3.4')
   try {

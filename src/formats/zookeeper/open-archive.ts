@@ -9,9 +9,9 @@ interface Seen {
 }
 
 /**
- * Reads the plain tar once to its end. A store may return other bytes the next time: then reading a
- * file again, even a part of it, throws at the end.
- * @throws what reading throws
+ * Reads the uncompressed tar once and hashes each file. A store may return different bytes later, so reading a file
+ * again, even in part, throws at the end if it changed.
+ * @throws any error from reading
  */
 export async function openArchive(read: () => AsyncIterable<unknown>): Promise<DataFiles> {
   const files = new Map<string, Seen>()
@@ -43,7 +43,7 @@ export async function* fileIn(tar: AsyncIterable<unknown>, name: string): AsyncG
   throw new Error(`${name} is no longer in the archive`)
 }
 
-/** A reader who stops early waits until the rest was checked too. */
+/** Checks the file's hash. A reader that stops early waits until the rest has been checked too. */
 async function* unchanged(
   bytes: AsyncGenerator<Uint8Array>,
   name: string,

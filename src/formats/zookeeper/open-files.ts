@@ -12,7 +12,7 @@ import { PLAIN_BYTES, readPieces } from './read-pieces.ts'
 
 const PIECE_BYTES = 64 * 1024
 
-/** `path`: a folder, or a .tar, .tar.gz or .tar.zst. */
+/** Opens a folder, or a .tar, .tar.gz or .tar.zst. */
 export async function openFiles(path: string): Promise<DataFiles> {
   if ((await stat(path)).isDirectory()) {
     const names = await filesUnder(path)

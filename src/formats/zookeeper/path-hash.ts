@@ -2,7 +2,7 @@
 
 import { int32 } from './big-endian.ts'
 
-/** 32 bits, unsigned. Different paths may have the same hash. */
+/** Returns an unsigned 32-bit hash. Different paths may have the same hash. */
 export function hashOf(bytes: Uint8Array, start: number, end: number): number {
   let hash = end - start
   let at = start

@@ -1,4 +1,4 @@
-// A hash table from paths to numbers. The owner compares the paths themselves.
+// A hash table from paths to numbers. It stores only hashes, so the caller compares the paths.
 
 const SMALLEST = 1024
 
@@ -12,7 +12,7 @@ export class PathIndex {
     return this.#size
   }
 
-  /** The first slot to look at; then `next`, until `number` is 0. */
+  /** Returns the first slot to probe. Continue with `next` until `number` returns 0. */
   first(hash: number): number {
     return hash & this.#mask
   }
@@ -29,19 +29,21 @@ export class PathIndex {
     return this.#slots[2 * slot] ?? 0
   }
 
-  /** `number` must be new. */
+  /** Adds an entry. `number` must not be in the table yet. */
   add(number: number, hash: number): void {
     if (this.#size * 3 >= (this.#mask + 1) * 2) this.#grow()
     this.#put(number, hash)
     this.#size++
   }
 
-  /** `number` must be in the table. Later entries move up, so that no search stops at the gap. */
+  /**
+   * Removes an entry, which must be in the table. Later entries are shifted back, so that no search stops at the gap.
+   */
   remove(number: number, hash: number): void {
     let gap = this.first(hash)
     while (this.number(gap) !== number) gap = this.next(gap)
     for (let slot = this.next(gap); this.number(slot) !== 0; slot = this.next(slot)) {
-      // It may move up unless its search begins after the gap.
+      // An entry may move into the gap unless its probe sequence starts after the gap.
       const searched = (slot - this.first(this.hash(slot))) & this.#mask
       if (searched < ((slot - gap) & this.#mask)) continue
       this.#set(gap, this.number(slot), this.hash(slot))

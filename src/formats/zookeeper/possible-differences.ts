@@ -1,4 +1,4 @@
-// Finds the znodes that differ, with 30 to 60 bytes of memory each.
+// Finds the znodes that differ between two trees, using 30 to 60 bytes of memory per znode.
 import { hash } from 'node:crypto'
 import type { Acl } from './acl.ts'
 import { AclIds } from './acl-ids.ts'
@@ -6,12 +6,12 @@ import type { DataTree } from './large-state.ts'
 import type { Znode } from './tree.ts'
 
 /**
- * Two different znodes with the same 128-bit digest would be missed: at a million znodes a side
- * that is a chance of 1 in 10^26.
+ * The znodes whose digests differ. Two different znodes with the same 128-bit digest would be missed: with a million
+ * znodes per side, that is a chance of 1 in 10^26.
  */
 export interface PossibleDifferences {
   readonly has: (key: string) => boolean
-  /** The size of their data and paths. */
+  /** The total size of these znodes' data and paths. */
   readonly bytes: number
 }
 
@@ -33,7 +33,7 @@ export async function findPossibleDifferences(
   for await (const [key, znode] of after.znodes())
     if (wanted(key) && !olds.match(fingerprint(key, znode))) suspect(key, znode)
   if (olds.unmatched > 0) {
-    let number = 0 // states list their znodes in the same order each time
+    let number = 0 // A tree lists its znodes in the same order each time.
     for await (const [key, znode] of before.znodes()) if (wanted(key) && !olds.isMatched(number++)) suspect(key, znode)
   }
   return { has: key => keys.has(key), bytes }
@@ -56,7 +56,7 @@ function fingerprints(): (key: string, znode: Znode) => Buffer {
 
 const fixedBytes = 4 * 8 + 2 * 8 + 7 * 4
 
-/** Contains the lengths of what follows, so that no two znodes give the same bytes. */
+/** Writes the fixed-size fields, including the lengths of key and data, so that no two znodes give the same bytes. */
 function writeFixed(into: Buffer, znode: Znode, aclId: number, keyLength: number): number {
   const { version, cversion, aversion, children } = znode
   let at = 0
@@ -93,7 +93,7 @@ class Counterparts {
     this.unmatched++
   }
 
-  /** Returns whether it is there, and marks it as matched. */
+  /** Returns true if the digest is in the table, and marks it as matched. */
   match(digest: Buffer): boolean {
     const at = this.#find(digest)
     if (this.#slots[2 * at] === 0n) return false
@@ -102,12 +102,12 @@ class Counterparts {
     return true
   }
 
-  /** `number`: how many were added before it. */
+  /** True if the digest that was added at index `number` has been matched. */
   isMatched(number: number): boolean {
     return this.#matched[number] === 1
   }
 
-  /** Its slot, or the free one where it belongs. */
+  /** Returns the digest's slot, or the free slot where it belongs. */
   #find(digest: Buffer): number {
     const [first, second] = [firstOf(digest), digest.readBigUInt64LE(8)]
     let at = digest.readUInt32LE(16) & this.#mask
@@ -117,5 +117,5 @@ class Counterparts {
   }
 }
 
-/** 0 marks a free slot. */
+/** Never returns 0, which marks a free slot. */
 const firstOf = (digest: Buffer): bigint => digest.readBigUInt64LE(0) || 1n

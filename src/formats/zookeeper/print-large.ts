@@ -11,10 +11,10 @@ const HELD_BYTES = 16 * 1024 * 1024
 const HELD_BYTES_PER_ZNODE = 30
 const NOT_WANTED = 0xffff
 
-/** Joined they stay below 128 KB. V8 collects longer strings late. */
+/** This many lines stay below 128 KB when joined. V8 collects longer strings late. */
 const LINES_AT_ONCE = 128
 
-/** One line per znode, `/` first. */
+/** Yields batches of JSON lines, one line per znode, starting with `/`. */
 export async function* linesInBatches(
   state: DataTree,
   wanted?: (key: string) => boolean,
@@ -32,12 +32,12 @@ export async function* linesInBatches(
   }
 }
 
-/** By path as it is shown. Most data are views, valid until the next znode. */
+/** Yields the znodes sorted by displayed path. Most data buffers are views, valid only until the next znode. */
 export async function* sortedZnodes(...asked: Parameters<typeof sortedRanges>): AsyncGenerator<Placed> {
   for await (const range of sortedRanges(...asked)) yield* range
 }
 
-/** Read each range before you ask for the next one. */
+/** Yields sorted ranges of znodes. Consume each range before requesting the next. */
 async function* sortedRanges(
   state: DataTree,
   wanted: (key: string) => boolean = () => true,
@@ -46,7 +46,7 @@ async function* sortedRanges(
   const held = new HeldRange()
   const cuts = state.cuts(heldBytes)
   const rangeOf = (path: string) => cuts.findLastIndex(cut => path >= cut) + 1
-  /** By position in the snapshot; filled while the first range is read. */
+  /** The range of each znode, by snapshot index. It is filled while the first range is read. */
   const ranges = new Uint16Array(state.places)
   const changed = changedIn(state, rangeOf, wanted)
   for (let range = 0; range <= cuts.length; range++) {
@@ -63,7 +63,7 @@ async function* sortedRanges(
   }
 }
 
-/** By range. */
+/** Returns the handles of the changed znodes, grouped by range. */
 function changedIn(state: DataTree, rangeOf: (path: string) => number, wanted: (key: string) => boolean): Handle[][] {
   const changed: Handle[][] = []
   const { znodes } = state.tree

@@ -6,7 +6,7 @@ import { type ByteString, renderText } from './jute.ts'
 import type { ReplayRules } from './replay.ts'
 import { shownOwner, type Tree, type Znode } from './tree.ts'
 
-/** The only line if nothing can be proven. */
+/** Formats the only output line for files whose state can't be verified. */
 export const unprovenLine = ({ claim, reason, notes }: Unproven): string =>
   JSON.stringify({ zxid: null, znodes: 0, claim, reason, notes })
 
@@ -43,7 +43,7 @@ export function headLine(proven: Proven, totals: Totals, sessions: Tree['session
   })
 }
 
-/** As it is shown, from a key of the tree. */
+/** Converts a tree key to the path as it is displayed. */
 export const renderPath = (key: ByteString): string => (key === '' ? '/' : renderText(key))
 
 /** Escapes line separators and U+FFFD, which readers could mistake for something else. */
@@ -53,7 +53,7 @@ function jsonLine(value: unknown): string {
   return line.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029').replaceAll('\ufffd', '\\ufffd')
 }
 
-/** `path` as `renderPath` returns it. */
+/** Formats a znode as a JSON line. `path` must come from `renderPath`. */
 export function znodeLine(path: string, znode: Znode, rules: ReplayRules): string {
   return jsonLine({
     path,

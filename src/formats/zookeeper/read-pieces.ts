@@ -4,10 +4,10 @@ import { open } from 'node:fs/promises'
 
 const PIECE_BYTES = 256 * 1024
 
-/** Larger than Node's 16 KiB: each piece of a decompressor is a job for another thread. */
+/** Larger than Node's default of 16 KiB, because each chunk of a decompressor is a job for another thread. */
 export const PLAIN_BYTES = 256 * 1024
 
-/** Each piece is valid until the next one is asked for. */
+/** Streams a file. Each chunk is valid only until the next one is requested. */
 export async function* readPieces(path: string): AsyncGenerator<Uint8Array> {
   const file = await open(path)
   try {

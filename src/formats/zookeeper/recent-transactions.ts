@@ -7,7 +7,7 @@ import type { Transaction } from './transaction.ts'
  */
 const remembered = 4096
 
-/** Without data, since a record can have a megabyte. */
+/** A ring buffer of recent transactions. It omits their data, since a record can have a megabyte. */
 export class RecentTransactions {
   readonly #zxids = new BigUint64Array(remembered)
   readonly #sessions = new BigUint64Array(remembered)
@@ -30,7 +30,7 @@ export class RecentTransactions {
     return this.#placeOf(zxid) >= 0
   }
 
-  /** Whether this very transaction was there: same request, session and time. */
+  /** True if this exact transaction was seen: same request, session and time. */
   holds({ zxid, session, cxid, time, change }: Transaction): boolean {
     const at = this.#placeOf(zxid)
     return (
@@ -42,7 +42,7 @@ export class RecentTransactions {
     )
   }
 
-  /** No transaction has the zxid 0. */
+  /** Unused slots never match, because no transaction has the zxid 0. */
   #placeOf(zxid: bigint): number {
     return this.#zxids.indexOf(zxid)
   }

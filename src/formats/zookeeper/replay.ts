@@ -9,12 +9,12 @@ import { CONTAINER_OWNER, rememberOwner, removeZnode, type Tree, ttlOwner } from
 import type { Handle } from './znode-table.ts'
 
 /**
- * They differ only in the pzxid and cversion of parents that changed while the snapshot was
- * written: 3.6 keeps the greater value, 3.4 does not always (ZOOKEEPER-3249, ZOOKEEPER-3642).
+ * The two rule sets differ only in the pzxid and cversion of parents that changed while the snapshot was written. 3.6
+ * keeps the greater value, and 3.4 does not always (ZOOKEEPER-3249, ZOOKEEPER-3642).
  */
 export type ReplayRules = '3.4' | '3.6'
 
-/** Copies data out of the transaction. */
+/** Applies a transaction to the tree. Its data is copied, so the transaction's buffer may be reused. */
 export function applyTransaction(
   tree: Tree,
   transaction: Transaction,
@@ -53,7 +53,7 @@ export function applyTransaction(
       return
     }
     case 'multi':
-      if (change.changes.some(part => part.kind === 'error')) return // failed as a whole
+      if (change.changes.some(part => part.kind === 'error')) return // If one part failed, the whole multi had no effect.
       for (const part of change.changes) applyTransaction(tree, transaction, rules, part)
       return
     case 'check':

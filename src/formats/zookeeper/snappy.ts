@@ -7,7 +7,7 @@ import { DamagedFile } from './damage.ts'
 
 const MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
 const HEADER_BYTES = 16
-/** The default is 32 KiB. */
+/** An upper limit for a block's size. snappy-java's default is 32 KiB. */
 const LARGEST_BLOCK = 64 * 1024 * 1024
 
 /** Throws `DamagedFile` with the offset in the compressed file. */

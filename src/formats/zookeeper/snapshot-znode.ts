@@ -4,7 +4,7 @@ import { int32, int64, time64, uint32, uint64 } from './big-endian.ts'
 import { Span } from './byte-range.ts'
 
 export const STAT_BYTES = 60
-/** Offsets of the fields: zxids and owner have 8 bytes, times 8, versions 4. */
+/** The offsets of the stat's fields. Zxids, owner and times have 8 bytes, and versions have 4. */
 export const STAT = {
   czxid: 0,
   mzxid: 8,
@@ -17,7 +17,7 @@ export const STAT = {
   pzxid: 52,
 } as const
 
-/** As stored in files. Zxids and owner are unsigned, times in ms. */
+/** A znode's stat as it is stored in files. Zxids and owner are unsigned, and times are in ms. */
 export interface PersistedStat {
   readonly czxid: bigint
   readonly mzxid: bigint
@@ -31,7 +31,7 @@ export interface PersistedStat {
   readonly pzxid: bigint
 }
 
-/** Avoids BigInts: most znodes have the same zxid three times, and no owner. */
+/** Reads a stat with few BigInt allocations: most znodes have the same zxid three times, and no owner. */
 export function statAt(bytes: Uint8Array, at: number): PersistedStat {
   const czxid = uint64(bytes, at)
   return {
@@ -55,7 +55,7 @@ function zxidAt(bytes: Uint8Array, at: number, knownAt: number, known: bigint): 
   return same ? known : uint64(bytes, at)
 }
 
-/** A view of bytes that stream by. Copy it if you keep it. */
+/** A view of one znode in a streamed snapshot. Copy it to keep it. */
 export class SnapshotZnode {
   readonly bytes: Buffer
   readonly #start: number
@@ -94,12 +94,12 @@ export class SnapshotZnode {
     return this.#isNull ? null : new Span(this.bytes, this.#pathEnd + 4, this.#dataEnd)
   }
 
-  /** 0 for null too. */
+  /** The data's length, which is 0 for null data too. */
   get dataBytes(): number {
     return this.#dataEnd - this.#pathEnd - 4
   }
 
-  /** -1: world:anyone:cdrwa. Others are ids of the snapshot's ACL table. */
+  /** The id in the snapshot's ACL table, or -1 for world:anyone:cdrwa. */
   get aclId(): bigint {
     return int64(this.bytes, this.#dataEnd)
   }
@@ -121,22 +121,22 @@ export class SnapshotZnode {
     return new Span(this.bytes, this.#dataEnd + 8, this.#dataEnd + 8 + STAT_BYTES)
   }
 
-  /** Without decoding the rest of the stat. */
+  /** The owner, read without decoding the rest of the stat. */
   get ephemeralOwner(): bigint {
     return this.isOwned ? uint64(this.bytes, this.#dataEnd + 8 + STAT.ephemeralOwner) : 0n
   }
 
-  /** The owner is a session, or marks a container or TTL znode. */
+  /** True if the owner field is set: to a session, or to the mark of a container or TTL znode. */
   get isOwned(): boolean {
     return !isZero(this.bytes, this.#dataEnd + 8 + STAT.ephemeralOwner)
   }
 
-  /** In the snapshot. */
+  /** The number of bytes that the znode takes in the snapshot. */
   get size(): number {
     return this.#dataEnd + 8 + STAT_BYTES - this.#start
   }
 
-  /** `into` needs `size` free bytes; read it there with `SnapshotZnode.at`. */
+  /** Copies the serialized znode. `into` needs `size` free bytes; read the copy with `SnapshotZnode.at`. */
   copyTo(into: Buffer, at: number): void {
     this.bytes.copy(into, at, this.#start, this.#start + this.size)
   }
@@ -151,13 +151,13 @@ export class SnapshotZnode {
     return new SnapshotZnode(bytes, start, pathEnd, dataEnd)
   }
 
-  /** In ms. */
+  /** The modification time in ms. */
   get mtime(): number {
     return time64(this.bytes, this.#dataEnd + 8 + STAT.mtime)
   }
 }
 
-/** The greatest zxid in any stat, without a BigInt for each. */
+/** Tracks the greatest zxid in any stat, without allocating a BigInt for each. */
 export class LatestZxid {
   #high = 0
   #low = 0

@@ -1,5 +1,5 @@
-// Reads ZooKeeper snapshots as they stream by.
-// Sources: apache/zookeeper FileSnap.java, DataTree.serialize, ReferenceCountedACLCache.serialize.
+// Decodes ZooKeeper snapshots as a stream. Sources: apache/zookeeper FileSnap.java, DataTree.serialize,
+// ReferenceCountedACLCache.serialize.
 
 import type { Acl } from './acl.ts'
 import { int32 } from './big-endian.ts'
@@ -9,7 +9,7 @@ import { type ByteString, JuteReader } from './jute.ts'
 import { SnapshotZnode, STAT_BYTES } from './snapshot-znode.ts'
 import { knownDigest } from './tree-digest.ts'
 
-export const SNAPSHOT_MAGIC = 0x5a4b534e // "ZKSN"
+export const SNAPSHOT_MAGIC = 0x5a4b534e // The ASCII bytes "ZKSN".
 export const FORMAT_VERSION = 2
 export const FILE_HEADER_BYTES = 16
 /** jute.maxbuffer is 1 MiB, but operators raise it. Greater lengths count as damage. */
@@ -21,12 +21,12 @@ interface Session {
   readonly timeoutMs: number
 }
 
-/** What follows the znodes. */
+/** The information that follows the znodes in a snapshot. */
 export interface SnapshotSeal {
   readonly znodes: number
-  /** 3.6+: the last transaction applied when the digest was taken; 0 = unknown. */
+  /** Since 3.6, the last transaction applied when the digest was taken. 0 means unknown. */
   readonly digestZxid: bigint | null
-  /** Of the member's own tree at that zxid, if it is known. */
+  /** The digest of the member's own tree at that zxid, if it is known. */
   readonly treeDigest?: bigint
 }
 
@@ -94,7 +94,7 @@ async function aclTable(window: ByteWindow): Promise<Map<bigint, Acl[]>> {
   return table
 }
 
-/** Returns a batch before it would have to wait for more bytes. */
+/** Reads a batch of znodes, and returns it early rather than wait for more bytes. */
 async function someZnodes(window: ByteWindow): Promise<{ znodes: SnapshotZnode[]; ended: boolean }> {
   const znodes: SnapshotZnode[] = []
   while (znodes.length < ZNODES_AT_ONCE) {
@@ -137,7 +137,7 @@ async function someZnodes(window: ByteWindow): Promise<{ znodes: SnapshotZnode[]
 async function seals(window: ByteWindow, znodes: number): Promise<SnapshotSeal> {
   await seal(window, 'the first seal')
   let digest: Omit<SnapshotSeal, 'znodes'> = { digestZxid: null }
-  // The length tells what follows: a digest has 33 bytes (version 2), the last zxid 21, both 54.
+  // The remaining length shows what follows: a digest has 33 bytes (version 2), the last zxid 21, and both 54.
   await window.fill(22)
   if (window.available > 21) {
     digest = await digestSection(window)
@@ -145,7 +145,7 @@ async function seals(window: ByteWindow, znodes: number): Promise<SnapshotSeal> 
     await window.fill(1)
   }
   if (window.available > 0) {
-    await want(window, 8, 'the last processed zxid') // since 3.9
+    await want(window, 8, 'the last processed zxid') // This section exists since 3.9.
     window.take(8)
     await seal(window, 'the seal of the last processed zxid')
   }
@@ -167,7 +167,7 @@ async function digestSection(window: ByteWindow): Promise<Omit<SnapshotSeal, 'zn
   return digestZxid > 0n && knownDigest(version) ? { digestZxid, treeDigest } : { digestZxid }
 }
 
-/** Adler-32 of every byte before, as a long, and the string "/". */
+/** Verifies a seal: the Adler-32 of all preceding bytes as a long, followed by the string "/". */
 async function seal(window: ByteWindow, what: string): Promise<void> {
   const wanted = BigInt(window.checksum())
   const offset = window.position

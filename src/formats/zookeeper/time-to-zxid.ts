@@ -7,7 +7,7 @@ import { followLogs } from './follow-logs.ts'
 import { checkNamedSnapshot } from './inspect.ts'
 
 export interface Moments {
-  /** The first state that can be proven. Transactions before it are partly in the snapshot. */
+  /** The zxid of the first state that can be verified. Earlier transactions are partly in the snapshot. */
   readonly earliest: bigint
   readonly earliestTime: number | undefined
   readonly last: bigint
@@ -15,8 +15,8 @@ export interface Moments {
   /** The last transaction up to `upTo`, and its time in ms. */
   readonly asked: { readonly zxid: bigint; readonly time: number | undefined }
   /**
-   * For `moment`: the transaction before the first later one, and the last of all that is not
-   * later. They differ if a clock stepped back.
+   * Two candidates for the state at `moment`: the transaction before the first later one, and the last of all that are
+   * not later. They differ if a clock stepped back.
    */
   readonly before: readonly [strict: bigint, loose: bigint]
 }
@@ -25,11 +25,11 @@ export interface Question {
   /** The last transaction that may be partly in the snapshot. */
   readonly fuzzEnd: bigint
   readonly upTo: bigint | undefined
-  /** In ms. */
+  /** The time to look up, in ms. */
   readonly moment: number | undefined
 }
 
-/** For a copy with one snapshot, such as a backup. @throws DamagedFile, or what reading throws */
+/** Scans the logs of a copy with one snapshot, such as a backup. @throws DamagedFile, or any error from reading */
 export async function momentsOf(files: DataFiles, { fuzzEnd, upTo, moment }: Question): Promise<Moments> {
   const { snapshots, logs } = dataFiles(files.names)
   const snapshot = snapshots.at(-1)

@@ -1,6 +1,5 @@
-// Reads ZooKeeper transaction logs as they stream by.
-// A record is checksum (8), length (4), body, 'B'; files are preallocated with zeros
-// (apache/zookeeper FileTxnLog.java).
+// Decodes ZooKeeper transaction logs as a stream. A record is checksum (8), length (4), body, 'B'; files are
+// preallocated with zeros (apache/zookeeper FileTxnLog.java).
 
 import { adler32Of } from './adler32.ts'
 import { ByteWindow } from './byte-window.ts'
@@ -8,8 +7,8 @@ import { DamagedFile, hex } from './damage.ts'
 import { FILE_HEADER_BYTES, FORMAT_VERSION, LARGEST_FIELD } from './snapshot.ts'
 import { decodeTransaction, type Transaction } from './transaction.ts'
 
-const LOG_MAGIC = 0x5a4b4c47 // "ZKLG"
-/** Checksum and length. */
+const LOG_MAGIC = 0x5a4b4c47 // The ASCII bytes "ZKLG".
+/** A record's frame consists of its checksum and its length. */
 const FRAME_BYTES = 12
 const END_OF_RECORD = 0x42
 /** A record has at least its TxnHeader. */
@@ -17,14 +16,14 @@ const SMALLEST_BODY = 32
 const RECORDS_AT_ONCE = 512
 
 export interface LogRecord {
-  /** In the file. */
+  /** The record's byte offset in the file. */
   readonly offset: number
   readonly transaction: Transaction
 }
 
 /**
- * Only `padding` proves that nothing is missing after the last record. `torn`, `hole`, `bare-end`
- * and `no-header` are normal after a crash, or in a copy of a live log.
+ * The way in which a log ends. Only `padding` proves that nothing is missing after the last record. `torn`, `hole`,
+ * `bare-end` and `no-header` are normal after a crash, or in a copy of a live log.
  */
 export type LogEnd =
   /** Zeros from the last record to the end. */
@@ -88,7 +87,7 @@ interface SomeRecords {
   readonly ended?: boolean
 }
 
-/** Returns a batch, or the records before the first bad one, where the window then stands. */
+/** Reads a batch of records. It stops before the first bad one, and leaves the window there. */
 async function someRecords(window: ByteWindow): Promise<SomeRecords> {
   const records: LogRecord[] = []
   while (records.length < RECORDS_AT_ONCE) {
@@ -134,7 +133,10 @@ function wholeRecord({ bytes, view, at, position: offset }: ByteWindow, length: 
   return decodeTransaction(bytes, start, end, offset - at)
 }
 
-/** An incomplete write leaves no whole records behind it. If there are some, the log is damaged. */
+/**
+ * Classifies a bad record. An incomplete write leaves no intact records after it, so finding one means that the log is
+ * damaged.
+ */
 async function endAt(window: ByteWindow, trouble: DamagedFile, otherwise: 'torn' | 'no-header'): Promise<LogEnd> {
   const { offset, expected, saw } = trouble
   // A server writes the 'B' as 0x42, or has not written it yet (0). Anything else was changed

@@ -10,7 +10,7 @@ export type Lifetime =
   | { readonly kind: 'persistent' | 'ephemeral' | 'container' }
   | { readonly kind: 'ttl'; readonly ttlMs: bigint }
 
-/** Paths and data are views. Versions are those after the change. */
+/** The change that a transaction makes. Paths and data are views, and versions are those after the change. */
 export type TxnBody =
   | {
       readonly kind: 'create'
@@ -18,7 +18,7 @@ export type TxnBody =
       readonly data: Span | null
       readonly acl: readonly Acl[] | null
       readonly lifetime: Lifetime
-      /** After the change; -1: one more than before. */
+      /** The parent's cversion after the change. -1 means one more than before. */
       readonly parentCVersion: number
     }
   | { readonly kind: 'delete'; readonly path: Span }
@@ -35,12 +35,12 @@ export interface Transaction {
   readonly session: bigint
   readonly cxid: number
   readonly zxid: bigint
-  /** In ms, by the leader's clock. */
+  /** The time in ms, by the leader's clock. */
   readonly time: number
   readonly change: TxnBody
-  /** 3.6+: of the whole tree after this transaction. */
+  /** Since 3.6, the digest of the whole tree after this transaction. */
   readonly digest: { readonly version: number; readonly tree: bigint } | null
-  /** Only ZooKeeper 3.5 and later write such a record. */
+  /** True if only ZooKeeper 3.5 or later can have written this record. */
   readonly since35: boolean
 }
 
@@ -64,7 +64,7 @@ const TYPE = {
 const DIGEST_BYTES = 12
 const TYPES_SINCE_35: ReadonlySet<number> = new Set([15, 16, 19, 20, 21])
 
-/** `origin` is the file offset of `bytes[0]`. Throws `DamagedFile`. */
+/** Decodes one transaction. `origin` is the file offset of `bytes[0]`. @throws DamagedFile */
 export function decodeTransaction(bytes: Buffer, start: number, end: number, origin: number): Transaction {
   const jute = new JuteReader(bytes, start, end, origin)
   const session = jute.unsignedLong()
@@ -151,7 +151,10 @@ function create(jute: JuteReader): TxnBody {
   return { kind: 'create', path, data, acl, lifetime, parentCVersion }
 }
 
-/** 3.6 lists the deleted paths unless configured otherwise, 3.4 does not. Only the length tells. */
+/**
+ * 3.6 lists the deleted paths unless configured otherwise, and 3.4 does not. Only the record's length shows which it
+ * is.
+ */
 function closeSession(jute: JuteReader): TxnBody {
   const start = jute.at
   if (jute.left > 0) {

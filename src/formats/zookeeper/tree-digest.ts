@@ -1,5 +1,5 @@
-// Computes the digest that ZooKeeper 3.6+ keeps of its tree, to prove a replay.
-// Source: apache/zookeeper DigestCalculator.java, version 2.
+// Computes the digest that ZooKeeper 3.6+ keeps of its tree, to verify a replay. Source: apache/zookeeper
+// DigestCalculator.java, version 2.
 
 import { crc32 } from 'node:zlib'
 import type { Span } from './byte-range.ts'
@@ -10,12 +10,12 @@ import type { Tree } from './tree.ts'
 const DIGEST_VERSION = 2
 export const knownDigest = (version: number): boolean => version === DIGEST_VERSION
 
-/** Undefined if the server's version is. */
+/** True if this server version keeps a tree digest (3.6 and later). Undefined if the version is unknown. */
 export const hasTreeDigest = (serverVersion: string | undefined): boolean | undefined =>
   serverVersion === undefined ? undefined : !/^3\.[0-5]\./.test(serverVersion)
 
 const NOT_COVERED = Buffer.from('/zookeeper/')
-/** Sums below this are exact. */
+/** A JavaScript number holds sums below this exactly. */
 const LARGE = 2 ** 52
 
 /**
@@ -31,11 +31,11 @@ const withoutUtf8: readonly ((path: string) => Buffer)[] = [
 export class TreeDigest {
   #sum = 0
   #before = 0n
-  /** The difference to the sum in each of `withoutUtf8`. */
+  /** For each encoding in `withoutUtf8`, how much its sum differs from the UTF-8 sum. */
   readonly #otherwise = withoutUtf8.map(() => 0n)
   readonly #stat = Buffer.alloc(STAT_BYTES)
 
-  /** `stat`: as in a snapshot. */
+  /** Adds a znode. `stat` must be in the snapshot's layout. */
   add(path: Span, data: Span | null, stat: Span): void {
     if (path.startsWith(NOT_COVERED)) return
     // In the digest, pzxid comes after the other zxids.
@@ -60,7 +60,7 @@ export class TreeDigest {
     return crc32(this.#stat, data ? crc32(bytesOf(data), named) : named)
   }
 
-  /** As UTF-8 first, then in each of `withoutUtf8`. */
+  /** The digest with paths in UTF-8, followed by the digest for each encoding in `withoutUtf8`. */
   get sums(): readonly bigint[] {
     const sum = this.#before + BigInt(this.#sum)
     return [0n, ...this.#otherwise].map(more => sum + more)

@@ -7,12 +7,12 @@ import { type Handle, ZnodeTable } from './znode-table.ts'
 export type { Znode } from './znode-table.ts'
 
 /**
- * Keys are paths with one character per byte ('latin1'), which loses nothing. The root's is empty.
+ * An in-memory tree. Keys are paths with one character per byte ('latin1'), which is lossless. The root's key is empty.
  */
 export interface Tree {
   readonly znodes: ZnodeTable
   readonly sessions: Map<bigint, number>
-  /** Paths by session. */
+  /** The paths of ephemeral znodes, by owning session. */
   readonly ephemerals: Map<bigint, Set<string>>
   /** The first path that was removed although it had children outside the tree. */
   orphaned: string | undefined
@@ -54,8 +54,8 @@ export function rememberOwner({ znodes, ephemerals }: Tree, handle: Handle): voi
 }
 
 /**
- * Over a fuzzy snapshot, a removed znode may have children. They belong to a later znode with its
- * path, and the log creates them again, so they are removed too.
+ * Removes a znode. When replaying over a fuzzy snapshot it may have children, which belong to a later znode with the
+ * same path. They are removed too, since the log creates them again.
  */
 export function removeZnode(tree: Tree, handle: Handle, parent: Handle): void {
   if (tree.znodes.children(handle) > 0) removeBelow(tree, handle)
@@ -89,7 +89,7 @@ function takeOut({ znodes, ephemerals }: Tree, handle: Handle): void {
 
 export const parentOf = (path: string): string => path.slice(0, Math.max(path.lastIndexOf('/'), 0))
 
-/** Clients do not see the marks of containers and TTL znodes (EphemeralType.java, 3.5.4). */
+/** Returns the owner as clients see it, without the marks of containers and TTL znodes (EphemeralType.java, 3.5.4). */
 export function shownOwner(owner: bigint, rules: '3.4' | '3.6'): bigint {
   if (rules === '3.4') return owner
   return owner === CONTAINER_OWNER || owner >> 40n === TTL_MARK ? 0n : owner

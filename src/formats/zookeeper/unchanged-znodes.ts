@@ -1,4 +1,4 @@
-// Sums up the znodes that the logs don't change. Nothing else is kept of them.
+// Aggregates the znodes that the logs don't change. Only their totals are kept in memory.
 
 import type { Acl } from './acl.ts'
 import { OPEN_ACL } from './acl.ts'
@@ -8,14 +8,14 @@ import type { SnapshotZnode } from './snapshot-znode.ts'
 import { shownOwner, type Znode } from './tree.ts'
 import { TreeDigest } from './tree-digest.ts'
 
-/** One path is remembered per so many bytes. Ranges are cut there. */
+/** One path is sampled per this many bytes. Ranges are split at sampled paths. */
 const SAMPLE_BYTES = 16 * 1024
-/** What holding a znode costs in addition to its bytes. */
+/** The memory overhead of holding a znode, on top of its bytes. */
 const HELD_BYTES = 16
 
 export type AclTable = ReadonlyMap<bigint, readonly Acl[]>
 
-/** The data is a view. */
+/** Decodes a snapshot's znode. Its data is a view, not a copy. */
 export const znodeOf = (found: SnapshotZnode, children: number, acls: AclTable): Znode => ({
   ...found.stat,
   data: found.data,
@@ -31,9 +31,9 @@ export class Untouched {
   #ephemerals = 0
   #bytes = 0
   #sampled = 0
-  /** Their part of the tree's digest; 3.4 has none. */
+  /** These znodes' share of the tree digest. ZooKeeper 3.4 has no digest. */
   readonly digest = new TreeDigest()
-  /** The first one whose ACL is missing in the snapshot's table. */
+  /** The key of the first znode whose ACL is missing from the snapshot's table. */
   withoutAcl: string | undefined
 
   constructor(rules: ReplayRules) {

@@ -11,7 +11,7 @@ import { openFiles } from './open-files.ts'
 export interface UnpackedFiles extends DataFiles {
   readonly folder: string
   readonly bytes: number
-  /** Of the largest snapshot. */
+  /** The size of the largest snapshot. */
   readonly snapshotBytes: number
 }
 
@@ -41,7 +41,9 @@ export async function unpackFiles(archive: AsyncIterable<Uint8Array>, folder: st
   }
 }
 
-/** Accepts only names of snapshots and logs, so that no name leads elsewhere. */
+/**
+ * Returns the target path for a snapshot or log. Other names are skipped, so that no entry can be written elsewhere.
+ */
 function placeOf(name: string): string | undefined {
   const { snapshots, logs } = dataFiles([name])
   if (snapshots.length > 0) return join(spoolFolders.snapshot, 'version-2', basename(name))

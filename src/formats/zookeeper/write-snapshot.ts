@@ -11,12 +11,12 @@ import { STAT_BYTES } from './snapshot-znode.ts'
 import type { Znode } from './tree.ts'
 
 const CHUNK_BYTES = 256 * 1024
-/** The path "/", which no znode in a snapshot has. */
+/** The end marker: the path "/", which no znode in a snapshot has. */
 const END = Buffer.from([0, 0, 0, 1, 0x2f])
 
 export type Batches = AsyncIterable<readonly (readonly [key: string, znode: Znode])[]>
 
-/** `acls` must contain every list of the znodes. Parents come before their children. */
+/** Encodes a snapshot. `acls` must contain the ACL of every znode, and parents must come before their children. */
 export async function* encodeSnapshot(acls: AclIds, batches: Batches): AsyncGenerator<Buffer> {
   const out = new Chunks()
   yield* out.take(head(acls))
@@ -62,7 +62,7 @@ function head(acls: AclIds): Buffer {
   fixed.writeInt32BE(SNAPSHOT_MAGIC)
   fixed.writeInt32BE(FORMAT_VERSION, 4)
   fixed.writeBigInt64BE(-1n, 8)
-  fixed.writeInt32BE(acls.lists.length, FILE_HEADER_BYTES + 4) // after a count of 0 sessions
+  fixed.writeInt32BE(acls.lists.length, FILE_HEADER_BYTES + 4) // The ACL count follows a session count of 0.
   return Buffer.concat([fixed, ...acls.lists.map((list, at) => encodeAcl(BigInt(at + 1), list))])
 }
 

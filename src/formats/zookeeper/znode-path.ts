@@ -1,7 +1,7 @@
-// Compares paths of znodes, and knows our own.
+// Compares znode paths, and defines dcosctl's own path.
 import type { ByteString } from './jute.ts'
 
-/** The lock on the cluster must never be restored. */
+/** dcosctl's own subtree. It holds the cluster lock, so it must never be restored. */
 export const ownPath = '/dcosctl'
 
 export const isAtOrBelow = (path: ByteString, top: ByteString): boolean =>

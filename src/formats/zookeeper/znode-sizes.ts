@@ -8,14 +8,16 @@ export interface LargestZnode {
   readonly bytes: number
 }
 
-/** Bytes. Every znode of this size is kept; a smaller one only if it is the largest of those so far. */
+/**
+ * Every znode of at least this size is tracked. A smaller one is tracked only if it is the largest small one so far.
+ */
 const large = 16 * 1024
 
 export class ZnodeSizes {
   readonly #sizes = new Map<ByteString, number>()
   #largestSmall = 0
 
-  /** Reads `key` only if the znode is kept: snapshots decode it on demand. */
+  /** Reads `key` only if the znode is tracked, because snapshots decode it on demand. */
   add(znode: { readonly key: ByteString; readonly dataBytes: number }): void {
     const { dataBytes } = znode
     if (dataBytes <= this.#largestSmall) return
@@ -23,7 +25,10 @@ export class ZnodeSizes {
     this.#sizes.set(znode.key, dataBytes)
   }
 
-  /** Ephemeral znodes count until the next snapshot: their owners write them again. */
+  /**
+   * Applies a change. Ephemeral znodes keep counting until the next snapshot, because their owners will write them
+   * again.
+   */
   apply(change: TxnBody): void {
     if (change.kind === 'multi' && !change.changes.some(({ kind }) => kind === 'error'))
       for (const part of change.changes) this.apply(part)

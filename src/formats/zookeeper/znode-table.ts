@@ -1,5 +1,5 @@
-// Holds millions of znodes in little more memory than their bytes.
-// Each is a piece of an arena: stat, path and data. V8 sees no objects.
+// Holds millions of znodes in little more memory than their bytes. Each is an arena allocation with stat, path and
+// data, so V8 sees no objects.
 
 import type { Acl } from './acl.ts'
 import { AclIds, OPEN_ACL_ID } from './acl-ids.ts'
@@ -9,24 +9,24 @@ import { hashOf } from './path-hash.ts'
 import { PathIndex } from './path-index.ts'
 import { type PersistedStat, type SnapshotZnode, STAT, STAT_BYTES, statAt } from './snapshot-znode.ts'
 
-/** A copy, except for the data, which is a view until the tree is changed. */
+/** A copy of a znode. Only `data` is a view, which is valid until the tree changes. */
 export interface Znode extends PersistedStat {
   readonly data: Buffer | null
-  /** Undefined if the snapshot's table lacks it; the log brings it (ZOOKEEPER-4846). */
+  /** The ACL. Undefined if the snapshot's table lacks it, in which case the log supplies it (ZOOKEEPER-4846). */
   readonly acl: readonly Acl[] | undefined
   readonly children: number
 }
 
-/** Stays the same as long as the znode is in the table. 0 is none. */
+/** Identifies a znode for as long as it is in the table. 0 means no znode. */
 export type Handle = number
 
-/** Offsets in a piece. After the stat come numbers of four bytes: */
+/** Field offsets within an allocation. The stat is followed by these four-byte numbers. */
 const CHILDREN = STAT_BYTES
 const ACL_ID = CHILDREN + 4
 const PATH_LENGTH = ACL_ID + 4
-/** -1: null. */
+/** The data's length, or -1 for null. */
 const DATA_LENGTH = PATH_LENGTH + 4
-/** Size of the piece. */
+/** The size of the allocation. */
 const CAPACITY = DATA_LENGTH + 4
 const PATH = CAPACITY + 4
 
@@ -38,7 +38,7 @@ export class ZnodeTable {
   readonly #arena = new Arena()
   readonly #index = new PathIndex()
   readonly #acls = new AclIds()
-  /** By handle; 0: the handle is free. */
+  /** The arena address of each handle. 0 means that the handle is free. */
   #places = new Uint32Array(1024)
   #handles = 1
   readonly #free: Handle[] = []
@@ -58,7 +58,7 @@ export class ZnodeTable {
     for (let handle = 1; handle < this.#handles; handle++) if (this.#places[handle] !== 0) yield handle
   }
 
-  /** Greater than every handle. */
+  /** An exclusive upper bound for all handles. */
   get handlesEnd(): number {
     return this.#handles
   }
@@ -76,13 +76,13 @@ export class ZnodeTable {
     }
   }
 
-  /** `key`: one character per byte; the root's is empty. */
+  /** Finds a znode by its key, which has one character per byte and is empty for the root. */
   findKey(key: string): Handle {
     const { bytes, start, end } = this.#spanOf(key)
     return this.find(bytes, start, end)
   }
 
-  /** The path must be new. The stat is all zeros. */
+  /** Adds a znode with an all-zero stat. The path must not be in the table yet. */
   add(path: Span, data: Span | null, acl: Znode['acl']): Handle {
     const handle = this.#new(path, data, hashOf(path.bytes, path.start, path.end))
     const { bytes, start } = this.#at(handle)
@@ -134,12 +134,12 @@ export class ZnodeTable {
     return new Span(bytes, end, end + length)
   }
 
-  /** 0 for null. */
+  /** Returns the data's length, which is 0 for null data. */
   dataBytes(handle: Handle): number {
     return Math.max(this.#get(handle, DATA_LENGTH), 0)
   }
 
-  /** As in a snapshot. */
+  /** Returns the stat in the snapshot's layout. */
   stat(handle: Handle): Span {
     const { bytes, start } = this.#at(handle)
     return new Span(bytes, start, start + STAT_BYTES)
@@ -204,7 +204,7 @@ export class ZnodeTable {
     if (ephemeralOwner !== 0n) this.#setLong(handle, STAT.ephemeralOwner, ephemeralOwner)
   }
 
-  /** Without `modified` only the data changes. */
+  /** Replaces the data. The stat changes only if `modified` is given. */
   setData(handle: Handle, data: Span | null, modified?: Modified): void {
     const size = PATH + this.#get(handle, PATH_LENGTH) + (data?.length ?? 0)
     const capacity = this.#get(handle, CAPACITY)
@@ -256,7 +256,7 @@ export class ZnodeTable {
     return acl ? this.#acls.idOf(acl) : NO_ACL_ID
   }
 
-  /** Valid until the next call. */
+  /** Encodes a key into a shared buffer. The result is valid until the next call. */
   #spanOf(key: string): Span {
     if (key.length > this.#keyBytes.length) this.#keyBytes = Buffer.allocUnsafeSlow(2 * key.length)
     return new Span(this.#keyBytes, 0, this.#keyBytes.write(key, 'latin1'))
@@ -265,7 +265,7 @@ export class ZnodeTable {
   #isAt(handle: Handle, bytes: Uint8Array, start: number, end: number): boolean {
     const path = this.path(handle)
     if (path.length !== end - start) return false
-    // From the end: paths in one folder begin with the same bytes.
+    // Compare from the end, because sibling paths begin with the same bytes.
     for (let ours = path.end - 1, theirs = end - 1; theirs >= start; ours--, theirs--) {
       if (path.bytes[ours] !== bytes[theirs]) return false
     }

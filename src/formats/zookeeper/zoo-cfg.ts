@@ -2,7 +2,10 @@
 
 export type ZooSettings = ReadonlyMap<string, string>
 
-/** java.util.Properties: servers that rewrite their own file escape `:` and `=`. The last of a key wins. */
+/**
+ * Parses the java.util.Properties format. Servers that rewrite their own file escape `:` and `=`. If a key is repeated,
+ * the last value wins.
+ */
 export function parseProperties(text: string): ZooSettings {
   const settings = new Map<string, string>()
   let line = ''
@@ -27,9 +30,9 @@ const unescaped = (text: string): string =>
 
 export interface ServerLine {
   readonly id: number
-  /** The first, if it has several. */
+  /** The server's host, or the first one if it has several. */
   readonly host: string
-  /** Tells ensembles on the same hosts apart. */
+  /** The quorum port, which distinguishes ensembles on the same hosts. */
   readonly quorumPort: number
   readonly isObserver: boolean
   readonly clientHost: string | undefined
@@ -38,7 +41,7 @@ export interface ServerLine {
   readonly written: string
 }
 
-/** `server.N=HOST:2888:3888[|…][:observer][;[HOST:]2181]`, by id. */
+/** Parses the lines `server.N=HOST:2888:3888[|…][:observer][;[HOST:]2181]`, and sorts them by id. */
 export function serverLines(settings: ZooSettings): readonly ServerLine[] {
   return [...settings]
     .filter(([key]) => /^server\.\d{1,15}$/.test(key))

@@ -1,4 +1,4 @@
-// Causes in what Marathon runs, and data that is gone.
+// Diagnosis rules for problems with Marathon apps, and for lost data.
 import { listSome } from '../../base/text/list-some.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { asRootOn, units } from '../../cluster/dcos/units.ts'
@@ -20,7 +20,7 @@ const appsLost: CauseRow = {
       const next = ['look for a backup that can, in each store:  dcosctl backup list']
       return [{ says: `${says} That backup can't restore them.`, next }]
     }
-    // New apps would run beside the old tasks. With its old znodes Marathon continues with those.
+    // Restore Marathon's znodes so that it adopts the old tasks. Recreated apps would run beside them.
     const all = masters.map(({ name }) => name)
     const next = [
       `unless they were meant to go, stop Marathon:  ${asRootOn(all, `systemctl stop ${units.marathon}`)}`,
@@ -87,7 +87,7 @@ export const backupShrunk = {
   },
 } satisfies CauseRow
 
-/** Apps are also removed on purpose, so this ends with the next backup. */
+/** Apps are also removed on purpose, so this is only reported until the next backup. */
 const appsLostEarlier: CauseRow = {
   id: 'apps-lost-earlier',
   find({ apps, backup }) {

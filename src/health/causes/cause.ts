@@ -1,4 +1,4 @@
-// What a row of the table of causes gets, and what it finds.
+// Types and helpers for diagnosis rules: the evidence they receive and the causes they return.
 
 import type { NodeEvidence, UnitEvidence } from '../../cluster/dcos/node-evidence.ts'
 import type { ComparedMembers } from '../../cluster/discovery/compare-members.ts'
@@ -7,15 +7,15 @@ import type { LastBackup } from '../../runs/backup/record.ts'
 import { type Answer, type Cause, type ClusterAnswers, knownNow, type Symptom } from '../cluster-status.ts'
 import type { Leftovers } from '../leftovers.ts'
 
-/** `ahead`: by how many seconds its clock is ahead of ours, at least and at most. */
+/** Evidence from one node. `ahead` is the minimum and maximum number of seconds that its clock is ahead of ours. */
 export type LookedAt = NodeEvidence & { readonly ahead?: readonly [number, number] }
 
 export interface ClusterEvidence extends ClusterAnswers {
-  /** The masters, and the agents that were looked at. */
+  /** Evidence from the masters, and from the agents that were inspected. */
   readonly nodes: ReadonlyMap<NodeName, Answer<LookedAt>>
-  /** The run that holds the lock, in a sentence, and what to do about it. */
+  /** A one-sentence description of the run that holds the lock, and suggested next steps. */
   readonly run: Pick<Cause, 'says' | 'next'> | undefined
-  /** Its name, if a process works on it. */
+  /** The name of that run, if a process is still executing it. */
   readonly followed?: string | undefined
   readonly steps?: Leftovers['steps']
   readonly behind?: Leftovers['behind'] | undefined
@@ -25,12 +25,12 @@ export interface ClusterEvidence extends ClusterAnswers {
     readonly cron: string | undefined
     readonly hasStore: boolean
   }
-  /** How many ZooKeeper has. */
+  /** The number of znodes in ZooKeeper. */
   readonly znodes?: number | undefined
   readonly zxid?: string | undefined
-  /** The numbers of znodes of its members. */
+  /** The znode counts of ZooKeeper's members, compared with each other. */
   readonly compared?: ComparedMembers | undefined
-  /** How the last backup on this host ended. */
+  /** The outcome of the last backup on this host. */
   readonly lastTry?: LastBackup['ended'] | undefined
   readonly now: Date
 }
@@ -39,7 +39,7 @@ export type Found = Pick<Cause, 'says' | 'next'> & Partial<Pick<Cause, 'nodes' |
 
 export interface CauseRow {
   readonly id: string
-  /** `open`: the symptoms that no row above has explained. */
+  /** Returns the causes that this rule detects. `open` holds the symptoms that no earlier rule has explained. */
   find(evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly Found[]
 }
 
@@ -57,11 +57,11 @@ const services = {
 export interface Ailing extends UnitEvidence {
   readonly node: NodeName
   readonly symptom: Symptom
-  /** `ZooKeeper on m2`. */
+  /** The service and node for messages, such as `ZooKeeper on m2`. */
   readonly who: string
 }
 
-/** The units of services whose trouble is not explained yet. */
+/** Returns the systemd units of services whose symptoms are not explained yet. */
 export const ailing = (evidence: ClusterEvidence, open: ReadonlySet<Symptom>): readonly Ailing[] =>
   lookedAt(evidence).flatMap(({ node, units }) =>
     units.flatMap(unit => {
@@ -71,11 +71,11 @@ export const ailing = (evidence: ClusterEvidence, open: ReadonlySet<Symptom>): r
     }),
   )
 
-/** Whether a majority of ZooKeeper's servers is known to serve. */
+/** True if a majority of ZooKeeper's servers is known to be serving. */
 export const zookeeperServes = ({ masters }: ClusterAnswers): boolean =>
   masters.filter(({ zookeeper }) => knownNow(zookeeper) !== undefined).length > masters.length / 2
 
-/** `2026-11-20 02:10 UTC`. */
+/** Formats a time like `2026-11-20 02:10 UTC`. */
 export const sayMoment = (at: string | number): string =>
   Number.isNaN(new Date(at).getTime())
     ? 'an unknown time'

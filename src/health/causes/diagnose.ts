@@ -1,4 +1,4 @@
-// From evidence to causes and what to type, worst first. Pure. A new cause is a row in the file of its topic.
+// Turns evidence into causes and suggested commands, worst first. To add a cause, add a rule to its topic's file.
 import { listSome } from '../../base/text/list-some.ts'
 import type { Answer, Cause, Symptom } from '../cluster-status.ts'
 import { appCauses, lossCauses } from './apps.ts'
@@ -51,7 +51,7 @@ const withoutRun = [
   ...appCauses,
 ]
 
-/** A run stops services on purpose: nobody may be told to start them. */
+/** The rules used while a run is active. A run stops services on purpose, so don't suggest starting them. */
 const besideRun = [run, stepRunning, ...hostCauses, noAnswerYet]
 
 export const causeIds: ReadonlySet<string> = new Set([...besideRun, ...withoutRun, ...backupCauses].map(({ id }) => id))
@@ -67,16 +67,16 @@ export function diagnose(evidence: ClusterEvidence): readonly Cause[] {
     })
   if (evidence.run || isPending(evidence.lock)) return besideRun.flatMap(ask)
   const causes = withoutRun.flatMap(ask)
-  // A backup taken now would become the newest one, and hold the damage.
+  // Don't suggest a backup of a damaged cluster: it would become the newest one and contain the damage.
   const mayBackUp = isWhole && !causes.some(({ id }) => [halfUpgraded, ...lossCauses].some(row => row.id === id))
   return mayBackUp ? [...causes, ...backupCauses.flatMap(ask)] : [...causes, ...ask(backupLost)]
 }
 
-/** For what is found without `diagnose`, and explains no symptom. */
+/** Converts findings made outside `diagnoseCluster` into causes that explain no symptom. */
 export const asCauses = (id: string, found: readonly Found[]): readonly Cause[] =>
   found.map(({ says, next, nodes = [] }) => ({ id, nodes, says: asSentence(says), next, explains: [] }))
 
-/** Names of nodes keep their case. */
+/** Adds a full stop. Only known first words are capitalized, so that node names keep their case. */
 const asSentence = (text: string): string =>
   text
     .replace(/^(the|no|none|nothing)\b/, word => word.charAt(0).toUpperCase() + word.slice(1))

@@ -1,4 +1,4 @@
-// Causes in a node's host. No run brings them about, so they count beside one, too.
+// Diagnosis rules for host problems. No run causes these, so they also apply during a run.
 import { basename } from 'node:path/posix'
 import { sayBytes } from '../../base/text/bytes.ts'
 import { listAll, listSome } from '../../base/text/list-some.ts'
@@ -36,7 +36,7 @@ function makeRoom({ node, room, mount, foreign }: FullDisk & { readonly node: st
   if (foreign.length === 0) return freeSpaceOn(node, mount)
   const move = (to: string) =>
     asRootOn([node], `mv --backup=numbered -t ${to} ${foreign.map(({ path }) => quoteIfNeeded(path)).join(' ')}`)
-  // That disk must not be the next full one.
+  // Suggest /root only if the files take less than half of its free space, so that it doesn't fill up next.
   return bytes < room / 2
     ? `move those files to /root on ${node}:  ${move('/root')}`
     : `move those files to a FOLDER on ${node} that has ${sayBytes(bytes)} free:  ${move('FOLDER')}`
@@ -62,7 +62,9 @@ const diskFull: CauseRow = {
     ),
 }
 
-/** Nobody knows how the services of such a master are: it only explains that they gave no answer. */
+/**
+ * Reports masters that refuse the login. That explains their missing answers; the state of their services is unknown.
+ */
 const noLogin: CauseRow = {
   id: 'no-login',
   find: ({ nodes }) =>
@@ -88,14 +90,14 @@ const frozen: CauseRow = {
       })),
 }
 
-/** Seconds; our own limit. `check --all` finds what is less. */
+/** Our own threshold. `check --all` also reports smaller offsets. */
 const maxClockOffsetSeconds = 10
 
 const clock: CauseRow = {
   id: 'clock',
   find(evidence) {
     const nodes = lookedAt(evidence)
-    // Our own clock may be the wrong one, so the middle one of the masters counts.
+    // Our own clock may be wrong, so compare with the median of the masters' clocks.
     const ofMasters = nodes.flatMap(({ node, ahead }) =>
       ahead && evidence.masters.some(({ name }) => name === node) ? [ahead] : [],
     )

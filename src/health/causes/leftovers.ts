@@ -1,4 +1,4 @@
-// What runs have left on nodes.
+// Diagnosis rules for what runs left behind: steps that still run, and outdated agents.
 import { listSome } from '../../base/text/list-some.ts'
 import { adviceOnRunningStep } from '../../cluster/context/step-advice.ts'
 import { formatRunningStep, minSilentSeconds } from '../../cluster/discovery/running-steps.ts'
@@ -8,13 +8,13 @@ export const stepRunning: CauseRow = {
   id: 'step-running',
   find: ({ steps = [], followed }) =>
     steps
-      // A step that its own run follows is no news, unless it has fallen silent.
+      // Skip steps that their run is still monitoring, unless they have stopped producing output.
       .filter(({ run, silentSeconds = 0 }) => run !== followed || silentSeconds >= minSilentSeconds)
       .map(step => ({
         nodes: [step.node],
         says: `The step ${formatRunningStep(step)}`,
         next: adviceOnRunningStep(step),
-        // It may have stopped them, and nobody must start them beside it.
+        // The step may have stopped these services, and nobody should start them while it runs.
         explains: (['zookeeper', 'mesos', 'marathon', 'agent'] as const).map(kind => `${kind}:${step.node}` as const),
       })),
 }

@@ -1,4 +1,4 @@
-// Collects evidence on nodes: on the masters, and on agents that something calls odd.
+// Collects evidence from the masters and from agents that look suspicious.
 import { mapParallel } from '../../base/parallel.ts'
 import { agentsOfFailedTasks } from '../../clients/marathon/failed-tasks.ts'
 import type { World } from '../../cluster/context/world.ts'
@@ -28,7 +28,10 @@ export async function lookAtNode(world: World, node: NodeName): Promise<LookedAt
 
 const mostNodes = 50
 
-/** None if all is well. Else the odd ones first, and others as long as there is room: faults come together. */
+/**
+ * Inspects suspicious agents first, then others up to the limit, because faults often come together. Inspects none if
+ * everything is healthy.
+ */
 export async function lookAtAgents(
   world: World,
   agents: Agents | undefined,
@@ -59,7 +62,7 @@ export async function lookAtAgents(
 
 const littleSpace = 1024 ** 3
 
-/** Agents with a full disk at a login of this command, or with little room in the last recorded numbers. */
+/** Returns agents whose disk was full when this command logged in, or nearly full in the last recorded usage. */
 async function shortOfSpace({ file, atLogin }: World): Promise<readonly NodeName[]> {
   const last = (await diskHistory.read(process.env, file.cluster.name)).at(-1)
   const recorded = Object.entries(last?.free ?? {}).flatMap(([disk, free]) => {

@@ -1,4 +1,4 @@
-// ZooKeeper's members all serve, but not the same data.
+// Diagnosis rule for ZooKeeper members that are all serving but hold different data.
 import {
   adviseOnDisagreement,
   disagree,

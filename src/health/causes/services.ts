@@ -1,4 +1,4 @@
-// Causes in ZooKeeper, Mesos and Marathon themselves. Each waits for the one before it, so they are asked in this order.
+// Diagnosis rules for ZooKeeper, Mesos and Marathon, checked in that order because each depends on the previous one.
 
 import { sayRoughly } from '../../cli/progress/durations.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
@@ -37,7 +37,7 @@ const ofUnits = (id: string, services: readonly WatchedService[], find: OfUnit):
     }),
 })
 
-/** How the service itself failed to answer, if it is on a master. */
+/** Returns the error from querying the service itself, if it runs on a master. */
 function troubleOf({ node, service }: Ailing, { masters }: ClusterEvidence) {
   const row = masters.find(({ name }) => name === node)
   const answer = service === 'zookeeper' ? row?.zookeeper : service === 'marathon' ? row?.marathon : row?.mesos
@@ -52,7 +52,7 @@ const stopped: OfUnit = ({ is, who, seconds, node, service }, { now }) =>
     next: [`start it:  ${asRootOn([node], `systemctl start --no-block ${units[service]}`)}`],
   }
 
-/** Its unit is not stopped: that may be Docker's or sshd's. */
+/** Suggests killing the process instead of stopping its unit, which may be Docker's or sshd's. */
 const portTaken: OfUnit = ({ who, node, log, takenBy }) =>
   takenBy !== undefined &&
   saysPortInUse(log) && {
@@ -63,16 +63,16 @@ const portTaken: OfUnit = ({ who, node, log, takenBy }) =>
     ],
   }
 
-/** Exhibitor keeps running while it starts ZooKeeper again and again. */
+/** Also checks the log, because Exhibitor's unit keeps running while ZooKeeper crashes repeatedly. */
 const failing: OfUnit = unit =>
   (unit.is === 'restarting' || (unit.log !== undefined && !isStarting(unit))) && {
     says: `${unit.who} fails each time it starts${unit.log === undefined ? '' : `: "${unit.log}"`}.`,
     next: [readLog(unit)],
   }
 
-/** Exhibitor looks every 30 s, and Marathon takes as long. */
+/** True if the service started recently. Exhibitor polls every 30 s, and Marathon takes as long to start. */
 const isStarting = ({ seconds, service, log }: Ailing): boolean =>
-  // Only ZooKeeper's line is sure to be of this start.
+  // Only ZooKeeper's log line is certain to come from the current start.
   seconds !== undefined && seconds < 90 && !(service === 'zookeeper' && saysLastingFault(log))
 
 const starting: OfUnit = (unit, evidence) =>
@@ -109,7 +109,7 @@ const zookeeperDamaged = ofUnits('zookeeper-damaged', ['zookeeper'], (unit, { ma
   )
 })
 
-/** No link is followed: ZooKeeper's user could have pointed it anywhere. */
+/** The suggested chown follows no symlinks, because ZooKeeper's user could have pointed them anywhere. */
 const wrongOwner = ofUnits(
   'wrong-owner',
   ['zookeeper'],
@@ -123,7 +123,7 @@ const wrongOwner = ofUnits(
     },
 )
 
-/** The obstacle may be at either end. */
+/** Suggests checking the node and the masters, because the blockage may be at either end. */
 const lookAtNetwork = ({ node }: Ailing, { masters }: ClusterEvidence): string =>
   `look for a route or a firewall rule in the way:  ${asRootOn([...new Set([node, ...masters.map(({ name }) => name)])], `'ip route; iptables -S | sed -nr "/DROP|REJECT/p"'`)}`
 
@@ -146,7 +146,7 @@ const agentCutOff = ofUnits('agent-cut-off', ['agent', 'publicAgent'], (unit, ev
   ],
 }))
 
-/** Only if all others have theirs. */
+/** Suggests rebuilding a damaged replicated log, but only if all other masters have theirs. */
 const logDamaged = ofUnits(
   'replicated-log-damaged',
   ['mesosMaster'],

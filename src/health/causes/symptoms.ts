@@ -1,8 +1,8 @@
-// What is not as it should be, whatever the reason; and which of it follows from what.
+// Lists the cluster's symptoms, whatever their cause, and works out which follow from others.
 import { type Answer, knownNow, notRecovered, type Symptom } from '../cluster-status.ts'
 import { type ClusterEvidence, lookedAt, zookeeperServes } from './cause.ts'
 
-/** Each with what was seen; undefined while the answer may still come. */
+/** Maps each symptom to its description, or to undefined while the answer is still pending. */
 export function symptomsOf(evidence: ClusterEvidence): ReadonlyMap<Symptom, string | undefined> {
   const { masters, agents, apps } = evidence
   const found = new Map<Symptom, string | undefined>()
@@ -29,7 +29,10 @@ export function symptomsOf(evidence: ClusterEvidence): ReadonlyMap<Symptom, stri
   return found
 }
 
-/** Symptoms that are sure to follow from this one. Only of nodes that were looked at, and whose services try to run. */
+/**
+ * Returns the symptoms that must follow from this one. Covers only inspected nodes whose services are running or
+ * restarting.
+ */
 export function followingFrom(symptom: Symptom, evidence: ClusterEvidence): readonly Symptom[] {
   const { masters } = evidence
   const [kind, node] = symptom.split(':')

@@ -1,4 +1,4 @@
-// What does no harm yet: an upgrade that was given up, and backups that nobody can rely on.
+// Diagnosis rules for problems that do no harm yet: an abandoned upgrade, and unreliable backups.
 
 import { howToNameStore } from '../../cluster/context/open-store.ts'
 import { previousRuns } from '../../formats/cron-expression.ts'
@@ -54,7 +54,7 @@ const backupFailed: CauseRow = {
 
 const twoDays = 2 * 24 * 3600 * 1000
 
-/** An upgrade may cause one night to be skipped; two are a problem. */
+/** Returns when the second-to-last backup was due. An upgrade may skip one backup, but two missed are a problem. */
 function secondLastDue({ here, nightly, now }: ClusterEvidence): number {
   const installed = knownNow(nightly)
   const cron = installed?.problems.length === 0 ? installed.cron : here.cron
@@ -62,7 +62,7 @@ function secondLastDue({ here, nightly, now }: ClusterEvidence): number {
   return due?.getTime() ?? now.getTime() - twoDays
 }
 
-/** A new backup does not help a main store that has lost its own, or lacks those of another store. */
+/** True if the main store has lost backups or lacks those of another store. A new backup doesn't fix that. */
 const hasMainStoreProblem = ({ stores }: ClusterEvidence): boolean => Boolean(stores && knownNow(stores)?.[0]?.problem)
 
 const backupMissing: CauseRow = {

@@ -1,4 +1,4 @@
-// Whether there is a backup for a bad night, and whether all that matters is in it.
+// Checks that a recent backup exists and contains everything needed for a restore.
 
 import { listSome } from '../../base/text/list-some.ts'
 import { restorableFrom } from '../../store/assessment.ts'
@@ -12,7 +12,7 @@ import { describeZnodeLoss, largestTree, znodesLostId } from '../znodes-lost.ts'
 
 const documentation = 'https://docs.d2iq.com/mesosphere/dcos/2.2/administering-clusters/backup-and-restore/'
 
-/** That is a warning of another check. */
+/** The finding when there is no backup. It is only a note, because `backup-fresh` already warns. */
 const noBackup = (wanted: string): Finding => ({
   well: false,
   saw: 'there is no backup',
@@ -21,7 +21,7 @@ const noBackup = (wanted: string): Finding => ({
   severity: 'note',
 })
 
-/** What every backup should have. */
+/** The parts that every backup should contain. */
 const parts = [
   ['ZooKeeper', 'path'],
   ['the replicated logs', 'replicated-log'],

@@ -24,7 +24,7 @@ const upgrading = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/producti
 
 async function oneVersion({ world, masters }: Observed): Promise<Finding> {
   const { agents, drained, rest } = await someAgents(world)
-  // Those are being worked on: some run, others are switched off.
+  // Drained agents are under maintenance and may be switched off, so compare only those that answer.
   const asked = await mapParallel(drained, nodesAtOnce, async ({ name }) =>
     (await versionOn(world, name)) === undefined ? [] : [name],
   )

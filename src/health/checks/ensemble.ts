@@ -1,4 +1,5 @@
-// What must be healthy in a ZooKeeper ensemble. Servers are asked `srvr` alone: since 3.5.3 they refuse all other words by default.
+// Health checks for a ZooKeeper ensemble. They only send `srvr`: since 3.5.3, servers refuse the other four-letter
+// commands by default.
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { pollUntil } from '../../base/poll.ts'
 import { sayBytes } from '../../base/text/bytes.ts'
@@ -20,7 +21,7 @@ interface OfEach<T>
     Partial<Pick<HealthCheck, 'limit' | 'severity' | 'source'>> {
   readonly wanted: string
   readonly remedy: string
-  /** If none has a complaint. */
+  /** Returns the text to report if no member has a problem. */
   saw(all: readonly T[]): string
   complaint(one: T, limit: number, all: readonly T[]): Complaint
 }
@@ -41,9 +42,9 @@ const ofEach =
 const ofHosts = ofEach(({ memberHosts }) => memberHosts())
 const ofServers = ofEach(({ servers }) => servers())
 
-/** A follower under load is always a moment behind. */
+/** How long a follower may take to catch up. Under load it is always slightly behind. */
 const catchUpTimeoutSeconds = 3
-/** Bytes by which a log grows at once (preAllocSize). */
+/** The size by which a transaction log grows at a time (preAllocSize). */
 const logBlock = 64 * 1024 * 1024
 const findLarge = 'see what is large:  dcosctl inspect zookeeper latest --stats'
 

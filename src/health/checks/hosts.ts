@@ -1,4 +1,4 @@
-// The nodes' own machines: clock, memory, disks, and what their journals complain about.
+// Health checks for the nodes' hosts: clock, memory, disks, and errors in the systemd journal.
 
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { complainOfClock, complainOfDisks, freeSpace } from '../../cluster/dcos/host-complaints.ts'
@@ -14,7 +14,10 @@ const requirements = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/produ
 const bun = 'https://github.com/mesosphere/bun/blob/master/checks/search_checks.yaml'
 const administration = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.html'
 
-/** @param found undefined where the journal could not be read to its end */
+/**
+ * Reports a problem if the journal has more than `atMost` matching entries.
+ * @param found undefined if the journal could not be read to its end
+ */
 const inJournal = (found: number | undefined, atMost: number, says: (found: number) => string): Complaint => {
   if (found === undefined) return notMeasured('what is in its journal')
   return found > atMost ? `${says(found)} in 24 hours` : undefined
@@ -131,7 +134,7 @@ export const hostChecks: readonly HealthCheck[] = [
   }),
 ]
 
-/** A master that does not answer us, the others can't measure either: that is the finding of another check. */
+/** Checks the latency between masters. Masters that don't answer are skipped: another check reports them. */
 export const mastersClose: HealthCheck = {
   id: 'masters-close',
   title: 'Masters: the network between them is fast',

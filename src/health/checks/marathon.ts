@@ -1,4 +1,4 @@
-// Apps, deployments and the queue, as Marathon tells of them.
+// Health checks for Marathon's apps, deployments and launch queue.
 
 import { listSome } from '../../base/text/list-some.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'

@@ -1,4 +1,4 @@
-// How many masters there are, and whether Mesos agrees.
+// Health checks for the masters: their number, Mesos' quorum, restarts, frameworks and overlay logs.
 
 import { type Complaint, notMeasured } from '../../base/complaint.ts'
 import { counted, listSome } from '../../base/text/list-some.ts'
@@ -44,7 +44,7 @@ export const mesosQuorum: HealthCheck = {
   },
 }
 
-/** An operator may restart it twice. */
+/** Allows two starts, because an operator may restart a master twice. */
 const mostStarts = 2
 
 export const mastersStay: HealthCheck = {
@@ -100,7 +100,7 @@ export const overlayRecovered: HealthCheck = {
     const remedy = `see what it waits for:  ${logsOf('mesosMaster')} --since 24h | grep overlay`
     const answers = await mesos()
     const wanted = 'recovered on every master'
-    // Without the module, no master has the metric. With it, all must.
+    // Without the overlay module no master has the metric. With it, every master must have it.
     const hasOverlay = valuesOf(answers).some(metrics => overlayLogRecovered(metrics) !== undefined)
     const words = { saw: hasOverlay ? wanted : 'this cluster has no overlay network', wanted, remedy }
     return onAnswering(answers, words, 'dcosctl check one-mesos-leader', metrics => {

@@ -1,4 +1,4 @@
-// Agents, as Mesos describes them: nobody logs in to ten thousand of them.
+// Health checks for agents, based on Mesos' data because logging in to thousands of them is too slow.
 
 import { notMeasured } from '../../base/complaint.ts'
 import { listSome } from '../../base/text/list-some.ts'
@@ -9,7 +9,7 @@ import { askWhy } from '../on-hosts.ts'
 
 const monitoring = 'https://mesos.apache.org/documentation/latest/monitoring/'
 
-/** DC/OS reserves what public agents have for this role when it installs them. */
+/** The installer of DC/OS reserves all resources of public agents for this role. */
 const byInstallation = 'slave_public'
 
 export const mesosAgents: readonly HealthCheck[] = [
@@ -115,7 +115,7 @@ export const mesosAgents: readonly HealthCheck[] = [
       return { well: false, saw, wanted, remedy: 'see for whom:  dcosctl frameworks list' }
     },
   },
-  /** An agent offers what its host has but for 1 GB, unless it is told otherwise (apache/mesos, containerizer.cpp). */
+  /** By default an agent offers all of its host's memory except 1 GB (apache/mesos, containerizer.cpp). */
   {
     id: 'agent-headroom',
     title: 'Agents: some memory is left for the host',

@@ -32,7 +32,7 @@ export const sameDataCheck: HealthCheck = {
     const silent = masters.filter(name => !compared.serving.some(member => member.name === name))
     if (compared.notCompared.length > silent.length)
       return { ...finding, severity: 'note', remedy: `compare every znode:  dcosctl check ${deepCheckId}` }
-    // Other checks say why they don't answer.
+    // Only name the members that didn't answer; other checks report why.
     const missing = `no answer from ${listAll(silent)}`
     return agreeing.length > 1
       ? { well: true, saw: `no difference between ${listAll(agreeing)}; ${missing}`, wanted }

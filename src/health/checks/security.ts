@@ -1,4 +1,4 @@
-// Who can do harm without a login, default passwords, and certificates that expire. Nothing here tries to do harm.
+// Security checks: endpoints without a login, default passwords and expiring certificates. All are read-only.
 
 import { notMeasured } from '../../base/complaint.ts'
 import { logsOf } from '../../cluster/dcos/units.ts'

@@ -1,4 +1,4 @@
-// Whether backups reach every store, stay there, and are still taken.
+// Checks that backups reach every store, stay there, and are still being taken.
 import type { StoreState } from '../../backup/copy/store-states.ts'
 import { type Finding, type HealthCheck, remedies } from '../health-check.ts'
 

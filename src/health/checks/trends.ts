@@ -1,4 +1,4 @@
-// What got worse since earlier readings of this machine.
+// Health checks that compare current metrics with earlier readings recorded on this host.
 import { listSome } from '../../base/text/list-some.ts'
 import { sayDuration } from '../../cluster/config/duration.ts'
 import { logsOf } from '../../cluster/dcos/units.ts'
@@ -15,8 +15,10 @@ interface Trend extends Omit<HealthCheck, 'ask' | 'overTime'> {
   readonly wanted: string
   readonly remedy: string
   /**
-   * @param since at least two readings, the last of now; @param earlier those before them
-   * @returns undefined if what it needs did not answer at both times
+   * Decides whether things got worse.
+   * @param since at least two readings, ending with the current one
+   * @param earlier the readings before those
+   * @returns undefined if fewer than two readings have the needed metric
    */
   judge(since: readonly Reading[], limit: number, earlier: readonly Reading[]): Judged | undefined
 }
@@ -37,7 +39,7 @@ const overTime = ({ wanted, remedy, judge, ...check }: Trend): HealthCheck => ({
   },
 })
 
-/** It should not happen more often than the limit. */
+/** Returns an evaluator that fails if the event happened more often than the limit. */
 const counting =
   (what: Parameters<typeof happened>[1], says: (count: number) => string): Trend['judge'] =>
   (since, limit) => {
@@ -47,10 +49,10 @@ const counting =
 
 const monitoring = 'https://mesos.apache.org/documentation/latest/monitoring/'
 
-/** Two weeks of nights. */
+/** The number of readings that form the baseline: two weeks of nightly ones. */
 const recent = 14
 
-/** Tasks that ended badly, a minute: in the time asked for, and usually before. */
+/** Returns the failed, lost and killed tasks per minute in the requested period, and the earlier median. */
 function badEndings(since: readonly Reading[], earlier: readonly Reading[]) {
   const before = earlier.slice(-recent)
   const isKilledCounted = [...before, ...since].every(({ leader }) => !leader || leader.killed !== undefined)
@@ -175,7 +177,7 @@ export const trends: readonly HealthCheck[] = [
   }),
 ]
 
-/** Undefined unless ZooKeeper answered at two times. */
+/** Returns the first and last value of a ZooKeeper metric, or nothing if fewer than two readings have it. */
 function firstAndLast(readings: readonly Reading[], what: 'znodes' | 'clients' | 'watches') {
   const values = readings.flatMap(({ zookeeper }) => zookeeper?.[what] ?? [])
   return values.length < 2 ? [] : [values[0], values.at(-1)]

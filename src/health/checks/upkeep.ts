@@ -1,4 +1,5 @@
-// How the nodes are kept: packages, requirements, updates, services that get in the way, Docker, the IAM database.
+// Health checks for node maintenance: packages, requirements, updates, conflicting services, Docker and the IAM
+// database.
 
 import { notMeasured } from '../../base/complaint.ts'
 import { counted, listSome } from '../../base/text/list-some.ts'
@@ -19,7 +20,7 @@ const requirements = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/produ
 
 const upgrading = 'https://docs.d2iq.com/mesosphere/dcos/2.2/installing/production/upgrading/'
 
-/** As in os-release. */
+/** Distribution ids as they appear in /etc/os-release. */
 const tested = ['centos', 'rhel', 'ol', 'coreos', 'flatcar']
 
 const isLoose = ({ docker, isDockerHeld }: NodeHost): boolean => docker !== undefined && isDockerHeld === false

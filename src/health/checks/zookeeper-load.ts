@@ -11,12 +11,12 @@ const administration = 'https://zookeeper.apache.org/doc/current/zookeeperAdmin.
 interface Load extends Omit<HealthCheck, 'ask' | 'category'> {
   readonly limit: NonNullable<HealthCheck['limit']>
   readonly of: (counters: Counters) => number | undefined
-  /** What follows the limit. */
+  /** The text that follows the limit in the "wanted" message. */
   readonly wanted: string
   readonly remedy: string
 }
 
-/** No server may exceed this number. */
+/** Returns a check that fails if the metric exceeds the limit on any server. */
 const atMost = ({ of, wanted, ...check }: Load): HealthCheck => ({
   ...check,
   category: 'zookeeper',

@@ -1,4 +1,4 @@
-// Packs the files for a colleague: listed first, then written whole, for the eyes of the recipients alone.
+// Lists the support files and packs them into an archive, encrypted if there are recipients.
 import { pack } from 'tar-stream'
 import { sayBytes } from '../../base/text/bytes.ts'
 import { table } from '../../cli/table.ts'
@@ -17,7 +17,7 @@ export function contentsText(files: readonly SupportFile[]): string {
   return table(['file', 'size', ''], rows, [32, 9], false)
 }
 
-/** Bytes; what is collected stays far below. */
+/** A safety limit; the collected files are far smaller. */
 const largest = 1024 * 1024 * 1024
 
 export async function packed(

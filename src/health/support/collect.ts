@@ -1,4 +1,4 @@
-// Collects what somebody needs to help, each file by itself: a dead node hides no other. Only reads.
+// Collects the files of a support archive, read-only. Each is collected separately, so a dead node hides no other.
 
 import { readFile } from 'node:fs/promises'
 import { release, type } from 'node:os'
@@ -26,11 +26,11 @@ import { type Cleaned, withoutSecrets } from './without-secrets.ts'
 
 export interface SupportFile extends Cleaned {
   readonly name: string
-  /** Why it has no content. */
+  /** The reason why the file could not be collected. */
   readonly trouble?: string
 }
 
-/** Which part of the logs is wanted. */
+/** The time range of the logs to collect. */
 export interface Period {
   readonly since: Date
   readonly until: Date
@@ -59,7 +59,7 @@ export async function collectSupport(
   )
 }
 
-/** As `mntr` prints them. */
+/** Formats counters the way `mntr` prints them. */
 const lines = (counters: Counters): string => [...counters].map(([name, value]) => `${name}\t${value}\n`).join('')
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`
 
@@ -75,7 +75,7 @@ function ofCluster(world: World): readonly Source[] {
         return `${checkTable(checks, false)}\n`
       },
     },
-    // Addresses of notifications are secrets, too.
+    // `notify` was left out above, because notification URLs are secrets too.
     { name: 'cluster-file.json', read: async () => json(file) },
   ]
 }
@@ -94,7 +94,10 @@ async function versions(world: World): Promise<string> {
   return `${[...here, ...(await Promise.all(masters))].join('\n')}\n`
 }
 
-/** The journal of the latest upgrade or restore, as it is: it may be damaged. Its debug log, and that of the latest run. */
+/**
+ * Returns the raw journal (it may be damaged) and debug log of the latest upgrade or restore, and the debug log of the
+ * latest run.
+ */
 async function ofRun({ file }: World): Promise<readonly Source[]> {
   const runs = await listRuns(runsFolder(process.env, file.cluster.name))
   const latest = runs.findLast(run => 'unreadable' in run || ('state' in run && run.state.plan.onFailure === 'pause'))
@@ -105,7 +108,7 @@ async function ofRun({ file }: World): Promise<readonly Source[]> {
   return journal ? [journal, ...logs] : logs
 }
 
-/** Bytes of one log: its end. */
+/** Only this many bytes from the end of each log are kept. */
 const longestLog = 2 * 1024 * 1024
 
 const logScript = `journalctl "$1" "$2" --since "@$3" --until "@$4" -o short-iso --no-pager 2>&1 | tail -c ${longestLog}`

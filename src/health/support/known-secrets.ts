@@ -1,18 +1,21 @@
-// The secrets that dcosctl itself uses, to take them out of logs.
+// Lists the secrets that dcosctl itself uses, so that they can be redacted from logs.
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import { readSecret } from '../../cluster/config/secret-source.ts'
 
-/** Shorter ones stand in any text. */
+/** Shorter values would match ordinary text. */
 const shortest = 6
 
-/** As a log has it: plain, in JSON, or in an address. */
+/** Returns the forms that a value can take in a log: plain, JSON-escaped and URL-encoded. */
 const asWritten = (value: string): readonly string[] => [
   value,
   JSON.stringify(value).slice(1, -1),
   encodeURIComponent(value),
 ]
 
-/** @throws DcosctlError USAGE where one can't be read: then nobody could say that it is not in a log */
+/**
+ * Returns the secrets in all their encodings.
+ * @throws DcosctlError USAGE if a secret can't be read, because it could then stay in a log
+ */
 export async function knownSecrets(
   { ssh, zookeeper }: ClusterFile,
   environment: NodeJS.ProcessEnv,
@@ -25,7 +28,7 @@ export async function knownSecrets(
   )
   const { AWS_SECRET_ACCESS_KEY: key = '', AWS_SESSION_TOKEN: token = '' } = environment
   const values = [...read.map(secret => secret.reveal()), key, token]
-  // ZooKeeper's are `user:password`.
+  // ZooKeeper credentials are `user:password`, so also redact the password alone.
   const all = values.flatMap(value => [value, value.slice(value.indexOf(':') + 1)])
   return [...new Set(all.flatMap(asWritten))].filter(({ length }) => length >= shortest)
 }

@@ -1,4 +1,4 @@
-// Which time the logs are wanted for.
+// Parses the time range of the logs to collect.
 
 import { wrongUsage } from '../../base/errors.ts'
 import { parseDuration } from '../../cluster/config/duration.ts'
@@ -9,14 +9,17 @@ interface PeriodFlags {
   readonly until?: string | undefined
 }
 
-/** @throws DcosctlError USAGE */
+/**
+ * Parses `--since` and `--until`.
+ * @throws DcosctlError USAGE
+ */
 export function periodOf({ since, until }: PeriodFlags, now: Date): Period {
   const period = { since: timeOf('since', since, now), until: until === undefined ? now : timeOf('until', until, now) }
   if (period.since < period.until) return period
   throw wrongUsage('--since must be earlier than --until.')
 }
 
-/** A zone is required: logs, control host and operator may be in three. */
+/** A time zone is required, because the logs, the control host and the operator may each use a different one. */
 const withZone = /^\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d)?(?:Z|[+-]\d\d:\d\d)$/
 
 function timeOf(flag: string, text: string, now: Date): Date {

@@ -1,14 +1,14 @@
-// Takes what looks like a credential out of logs, and counts it. Pure.
+// Redacts anything that looks like a credential from logs, and counts the redactions.
 
 export interface Cleaned {
   readonly text: string
-  /** How often each kind was removed. */
+  /** The number of redactions for each kind of secret. */
   readonly removed: ReadonlyMap<string, number>
 }
 
 interface Rule {
   readonly what: string
-  /** Group 1 stays before the stars. Lengths are bounded: a log may be one long word. */
+  /** Capture group 1 is kept in front of `***`. Lengths are bounded because a log may be one long word. */
   readonly pattern: RegExp
 }
 
@@ -17,8 +17,8 @@ const secretNames =
   'credentials?|superdigest|(?:api|access|account|private|encryption|signing)[-_]?key'
 
 /**
- * Between a name and its value: `=`, `:`, Scala's `->`, or `", "value": "` as in the environment of a
- * Mesos task.
+ * Matches the separator between a name and its value: `=`, `:`, Scala's `->`, or `", "value": "` as in the environment
+ * of a Mesos task.
  */
 const is = '(?:[:=]|->(?:\\s{0,5}\\w{1,40}\\()?|,?\\s{0,9}\\\\{0,3}["\']?value\\\\{0,3}["\']?\\s{0,5}:)'
 
@@ -40,7 +40,7 @@ const rules: readonly Rule[] = [
     pattern:
       /((?:authorization|cookie)\\{0,3}["']?\s{0,5}(?:[:=]|->)\s{0,5}\\{0,3}["']?)(?!\*{3})[^\s"'\\][^\n"'\\]{0,8000}/gi,
   },
-  // "password": "…", also where the quotes are escaped
+  // Matches "password": "…", also with escaped quotes.
   {
     what: 'password or key',
     pattern: new RegExp(
@@ -48,7 +48,7 @@ const rules: readonly Rule[] = [
       'gi',
     ),
   },
-  // password=…; a number or a word of JSON is no secret
+  // Matches password=…, except for short numbers and true, false or null.
   {
     what: 'password or key',
     pattern: new RegExp(
@@ -65,7 +65,10 @@ const rules: readonly Rule[] = [
   },
 ]
 
-/** @param known secrets that are removed wherever they stand */
+/**
+ * Replaces secrets with `***`.
+ * @param known secrets to redact wherever they appear
+ */
 export function withoutSecrets(plain: string, known: readonly string[]): Cleaned {
   const removed = new Map<string, number>()
   const count = (what: string) => removed.set(what, (removed.get(what) ?? 0) + 1)

@@ -1,4 +1,4 @@
-// Collects, shows what there is, and writes the archive.
+// Collects the support files, lists them for the operator, and writes the archive.
 import { join } from 'node:path'
 import { Encrypter } from 'age-encryption'
 import { because, refused, wrongUsage } from '../../base/errors.ts'
@@ -10,7 +10,10 @@ import { contentsText, packed } from './archive.ts'
 import { collectSupport, type Period } from './collect.ts'
 import { knownSecrets } from './known-secrets.ts'
 
-/** @throws DcosctlError REFUSED where the operator does not want it, USAGE where it can't be written */
+/**
+ * Writes the support archive and returns its path.
+ * @throws DcosctlError REFUSED if the operator cancels, USAGE if it can't be written
+ */
 export async function writeSupport(
   world: World,
   period: Period,
@@ -40,7 +43,10 @@ export async function writeSupport(
   return { file: path }
 }
 
-/** @throws DcosctlError USAGE before anything is collected */
+/**
+ * Validates the age recipients before anything is collected.
+ * @throws DcosctlError USAGE
+ */
 function refuseStrange(recipients: readonly string[]): void {
   for (const recipient of recipients) {
     try {

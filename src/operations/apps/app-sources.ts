@@ -19,12 +19,15 @@ import { contentsOfFile, rootOf } from './deploy/wanted.ts'
 import { readDefinitionFiles } from './files.ts'
 
 interface AppInFile extends AppOrPod {
-  /** Absolute. */
+  /** The absolute path of the file. */
   readonly file: string
   readonly sha256: string
 }
 
-/** @throws DcosctlError USAGE for none, or two with the same id */
+/**
+ * Reads all apps, pods and groups from the files.
+ * @throws DcosctlError USAGE if there are none, or two have the same id
+ */
 export async function readAppFiles(paths: readonly string[]): Promise<AppsAndGroups<AppInFile>> {
   const [apps, groups] = [new Map<string, AppInFile>(), new Map<string, GroupSettings>()]
   for (const { file, text, value } of await readDefinitionFiles(paths)) {
@@ -32,7 +35,7 @@ export async function readAppFiles(paths: readonly string[]): Promise<AppsAndGro
     const source = { file: resolve(file), sha256: sha256(Buffer.from(text)) }
     for (const app of contents.apps) {
       const other = apps.get(app.id)
-      // Marathon's own answers can list an app twice.
+      // Marathon's own responses can list an app twice, so allow identical duplicates in one file.
       if (other && !(other.file === source.file && isDeepStrictEqual(other.definition, app.definition)))
         throw wrongUsage(
           `${app.id} is defined more than once: ${other.file}, ${source.file}.`,
@@ -63,7 +66,10 @@ export async function liveApps(world: World): Promise<readonly AppOrPod[]> {
 
 export const isPathOfApps = (name: string): boolean => name !== 'live' && existsSync(name)
 
-/** `live`, a path, or the name of a backup. @throws DcosctlError */
+/**
+ * Loads definitions from `name`, which is `live`, a path, or the name of a backup.
+ * @throws DcosctlError
+ */
 export async function appsFrom(
   world: World,
   name: string,

@@ -20,11 +20,14 @@ export interface ApplyFlags {
   /** Apps in this group are deleted if no file has them. */
   readonly prune?: string | undefined
   readonly strategy?: 'rolling' | 'blue-green' | 'canary' | undefined
-  /** `2` or `10%`. */
+  /** The size of the canary: a count such as `2`, or a share such as `10%`. */
   readonly canary?: string | undefined
 }
 
-/** Changes nothing. @throws DcosctlError USAGE, REFUSED */
+/**
+ * Returns the plan for `apps apply`, without changing anything.
+ * @throws DcosctlError USAGE, REFUSED
+ */
 export async function planApply(world: World, paths: readonly string[], flags: ApplyFlags): Promise<DcosPlan> {
   const { prune, strategy = 'rolling' } = flags
   if (flags.canary !== undefined && strategy !== 'canary') throw wrongUsage('--canary needs --strategy canary.')
@@ -64,11 +67,14 @@ export async function planApply(world: World, paths: readonly string[], flags: A
   })
 }
 
-/** Its tasks are replaced by others. A new, stopped or only scaled app has no old version to take over from. */
+/**
+ * True if the deployment replaces the app's tasks. A new, stopped or merely scaled app has no old version to take over
+ * from.
+ */
 const isReplaced = ({ is, fields, instancesNow }: ComparedApp): boolean =>
   is === 'differs' && instancesNow > 0 && fields.some(field => field !== 'instances' && field !== 'scaling')
 
-/** @throws DcosctlError REFUSED */
+/** @throws DcosctlError REFUSED if an app still has a blue-green or canary deployment in progress */
 function refuseUnfinished(concerned: readonly AppOrPod[], current: readonly AppOrPod[]): void {
   const unfinished = concerned.find(({ id }) =>
     current.some(
@@ -84,7 +90,10 @@ function refuseUnfinished(concerned: readonly AppOrPod[], current: readonly AppO
   )
 }
 
-/** @throws DcosctlError REFUSED with a reason for every app that can't be deployed so */
+/**
+ * Returns the blue-green settings for each replaced app.
+ * @throws DcosctlError REFUSED with a reason for every app that can't be deployed that way
+ */
 function sideBySide(
   replaced: readonly ComparedApp[],
   wanted: readonly AppOrPod[],
@@ -111,7 +120,10 @@ function sideBySide(
   return new Map(replaced.map(({ id, instancesNow }) => [id, one(instancesNow)]))
 }
 
-/** @throws DcosctlError USAGE */
+/**
+ * Parses `--canary` into a function from total instances to canary instances.
+ * @throws DcosctlError USAGE
+ */
 function canarySize(text: string): (instances: number) => number {
   const [, digits = '', percent] = /^(\d{1,5})(%?)$/.exec(text) ?? []
   const amount = Number(digits)

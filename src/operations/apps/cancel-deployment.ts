@@ -1,4 +1,4 @@
-// Plans `apps cancel`, and does its one step.
+// Plans `apps cancel`, and implements its only step.
 import { deploymentCancelled } from '../../../runbooks/cancel-deployment.ts'
 import { Failed, refused } from '../../base/errors.ts'
 import { rollBackDeployment, stopDeployment } from '../../clients/marathon/apps.ts'
@@ -10,14 +10,17 @@ import { leadingMarathon } from '../../cluster/discovery/marathon.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { DeploymentStalled, followDeployments } from './deploy/follow-deployment.ts'
 
-/** By its id, or by an app or pod that it changes: Marathon lets only one do that at a time. */
+/** Finds a deployment by its id, or by an app or pod that it changes. Marathon allows only one per app at a time. */
 async function findDeployment(world: World, named: string): Promise<Deployment | undefined> {
   const all = await deployments((await leadingMarathon(world)).marathon)
   const path = named.replace(/^\/?/, '/')
   return all.find(each => each.id === named || [...each.affectedApps, ...each.affectedPods].includes(path))
 }
 
-/** Changes nothing. @throws DcosctlError REFUSED */
+/**
+ * Returns the plan for `apps cancel`, without changing anything.
+ * @throws DcosctlError REFUSED
+ */
 export async function planCancel(world: World, named: string, onlyStop: boolean): Promise<DcosPlan> {
   const found = await findDeployment(world, named)
   if (!found)
@@ -35,7 +38,7 @@ export async function planCancel(world: World, named: string, onlyStop: boolean)
 }
 
 export const cancelDeployment: Does<'cancel-deployment'> = {
-  /** Such a run is never resumed: if the deployment is gone, it has ended otherwise, and `perform` says so. */
+  /** This run is never resumed. If the deployment is gone, it ended some other way, and `perform` reports that. */
   look: async () => 'absent',
 
   async perform({ deployment, how, changes, within }, world, context) {

@@ -1,4 +1,4 @@
-// Finds apps, pods and groups in definitions, lists and answers of Marathon.
+// Finds apps, pods and groups in definition files, lists and Marathon API responses.
 import { isObject } from '../../base/same-json.ts'
 import { dependenciesOf } from '../../clients/marathon/apps-in-groups.ts'
 import { absolute } from '../../clients/marathon/ids.ts'
@@ -8,10 +8,10 @@ import type { GroupSettings } from '../../clients/marathon/rules/settings.ts'
 
 export interface FoundDefinition<K = Kind> {
   readonly kind: K
-  /** Absolute; empty if it has no id. */
+  /** The absolute id, or empty if the definition has none. */
   readonly id: string
   readonly top: LocatedValue
-  /** The group in whose body it stands. */
+  /** The id of the group that contains this definition. */
   readonly group: string | undefined
 }
 
@@ -31,13 +31,13 @@ const lists = [
 
 function find(top: LocatedValue, group?: string, listedAs?: Found['kind']): readonly Found[] {
   if (Array.isArray(top.value)) return top.items.flatMap(item => find(item, group))
-  // GET /v2/apps/ID wraps an app, the list of a group wraps a pod.
+  // GET /v2/apps/ID wraps an app in `app`, and a group's list wraps a pod in `spec`.
   for (const wrapper of ['app', 'spec']) if (top.at(wrapper, 'id').isThere) return find(top.at(wrapper), group)
   const name = top.at('id').text
   const id = name ? absolute(name, group) : ''
   const kind = kindOf(top) ?? listedAs
   if (kind !== 'group') return kind ? [{ kind, id, top, group }] : []
-  // Without an id it is only a list, like the answer to GET /v2/apps, or the file of another program.
+  // Without an id, this is only a list, like the response to GET /v2/apps, or another program's file.
   const isList = !top.at('id').isThere && group === undefined
   const inner = lists.flatMap(([list, of]) =>
     top.at(list).items.flatMap(item => (isList ? find(item) : find(item, id || group, of))),
@@ -45,7 +45,7 @@ function find(top: LocatedValue, group?: string, listedAs?: Found['kind']): read
   return isList ? inner : [{ kind, id, top, group }, ...inner]
 }
 
-/** Other files have ids too, such as jobs of Metronome. */
+/** Detects the kind from its fields. An id alone is not enough: Metronome jobs have ids too. */
 function kindOf(top: LocatedValue): Found['kind'] | undefined {
   const has = (...names: readonly string[]) => names.some(name => top.at(name).isThere)
   if (lists.some(([list]) => Array.isArray(top.at(list).value))) return 'group'
@@ -57,7 +57,7 @@ function kindOf(top: LocatedValue): Found['kind'] | undefined {
   return has('apps', 'groups', 'enforceRole', 'scaleBy') ? 'group' : undefined
 }
 
-/** With an id and dependencies that mean the same outside of its group. */
+/** Returns the definition with an absolute id and dependencies, so that it is valid outside its group. */
 export function standingAlone({ id, top, group }: FoundDefinition): Readonly<Record<string, unknown>> {
   const dependencies = top
     .at('dependencies')

@@ -20,7 +20,10 @@ export interface AppsDiff {
   readonly changed: readonly { readonly id: string; readonly fields: readonly string[] }[]
 }
 
-/** Opens the cluster only if a side is no file. @throws DcosctlError */
+/**
+ * Compares the apps of two sources. It only connects to the cluster if a side is not a file.
+ * @throws DcosctlError
+ */
 export async function diffSources(
   before: string,
   after: string,
@@ -28,7 +31,7 @@ export async function diffSources(
 ): Promise<AppsDiff> {
   if (isPathOfApps(before) && isPathOfApps(after))
     return diffApps(await readAppFiles([before]), await readAppFiles([after]))
-  // No backup has such a name, and an error about the cluster would hide the typo.
+  // Detect a mistyped path: no backup has such a name, and a cluster error would hide the typo.
   const missing = [before, after].find(name => /\/|\.(json|ya?ml)$/.test(name) && !isPathOfApps(name))
   return withWorld(flags, async world =>
     diffApps(await appsFrom(world, before, flags.identity), await appsFrom(world, after, flags.identity)),
@@ -43,13 +46,16 @@ export async function diffSources(
 
 type Side = AppsAndGroups & { readonly settings?: MarathonSettings }
 
-/** Then its role and its service ports may be Marathon's choice. Marathon always shows these fields. */
+/**
+ * True if the definition may be a response from Marathon, which always includes these fields. Its role and service
+ * ports may then be Marathon's choice.
+ */
 const mayBeAnswer = ({ kind, definition }: AppOrPod): boolean =>
   (kind === 'app' ? ['backoffFactor', 'upgradeStrategy', 'requirePorts'] : ['executorResources']).every(
     name => name in definition,
   ) || definition.version !== undefined
 
-/** Fields in which somebody now asks for a service port that the app may not have. */
+/** Returns the fields in which `after` requests a service port that `before` doesn't have. */
 function withNewServicePorts(before: AppOrPod, after: AppOrPod): readonly string[] {
   if (mayBeAnswer(after)) return []
   const portsOf = ({ kind, definition }: AppOrPod) => servicePortsIn(asMarathonShows(kind, definition))
@@ -57,7 +63,7 @@ function withNewServicePorts(before: AppOrPod, after: AppOrPod): readonly string
   return portsOf(after).flatMap(({ number, path }) => (known.has(number) ? [] : String(path[0])))
 }
 
-/** What one side doesn't say about a group, the other one decides. */
+/** Fills in each app's default role. Group settings that this side lacks are taken from the other side. */
 function withRoles(side: Side, other: Side): readonly AppOrPod[] {
   const known = side.settings ?? other.settings
   const settings = withGroups(known ?? dcosSettings, [...other.groups, ...side.groups])

@@ -11,7 +11,10 @@ import { withoutDefaults } from '../../clients/marathon/without-defaults.ts'
 import type { World } from '../../cluster/context/world.ts'
 import { liveMarathon } from './app-sources.ts'
 
-/** `path` is relative to the folder: `shop/web.json`. The same definition always gives the same bytes. */
+/**
+ * Returns one file per app, with a relative path such as `shop/web.json`. The same definition always gives the same
+ * bytes.
+ */
 export const exportedFiles = (
   { apps, settings }: LiveMarathon,
   group: string,
@@ -23,7 +26,7 @@ export const exportedFiles = (
       text: `${JSON.stringify(withoutDefaults(kind, definition, settings), null, 2)}\n`,
     }))
 
-/** @throws DcosctlError USAGE if the file would be somewhere else */
+/** @throws DcosctlError USAGE if a symlink would put the file outside the folder */
 async function refuseLinks(folder: string, path: string): Promise<void> {
   const parts = path.split('/')
   for (const length of parts.keys()) {
@@ -33,7 +36,10 @@ async function refuseLinks(folder: string, path: string): Promise<void> {
   }
 }
 
-/** Keeps files of deleted apps, because git shows them. @throws DcosctlError USAGE for no app */
+/**
+ * Writes the files and returns their paths. Files of deleted apps are kept, because git shows them.
+ * @throws DcosctlError USAGE if the group has no app
+ */
 export async function exportApps(world: World, folder: string, group: string): Promise<readonly string[]> {
   const files = exportedFiles(await liveMarathon(world), group)
   if (files.length === 0)
@@ -42,7 +48,7 @@ export async function exportApps(world: World, folder: string, group: string): P
     const file = join(folder, path)
     await refuseLinks(folder, path)
     await mkdir(dirname(file), { recursive: true })
-    // Definitions often contain secrets that nobody noticed.
+    // Make the file private: definitions often contain secrets that nobody noticed.
     await writeWhole(file, text, 0o600)
   }
   return files.map(({ path }) => join(folder, path))

@@ -7,10 +7,10 @@ import { readSmallFile } from '../../base/files/small-file.ts'
 import { locatedJson } from '../../formats/located-json.ts'
 import { type LocatedText, locatedDocuments, type TextMistake } from '../../formats/located-text.ts'
 
-/** Bytes. Enough for all apps of a large cluster. */
+/** The size limit for one file, enough for all apps of a large cluster. */
 export const largestFile = 64 * 1024 * 1024
 
-/** Characters. Reading more YAML takes minutes. */
+/** Parsing more YAML than this takes minutes. */
 const longestYaml = 2 * 1024 * 1024
 
 export interface DefinitionFile extends LocatedText {
@@ -22,10 +22,13 @@ export interface BrokenFile extends TextMistake {
   readonly file: string
 }
 
-/** Lies beside the definitions, with exceptions from the rules of `apps lint`. */
+/** The name of the file, next to the definitions, that lists exceptions to the `apps lint` rules. */
 export const exceptionsFile = 'apps-lint.yaml'
 
-/** One after the other: a folder may have thousands. @throws DcosctlError USAGE if one can't be read */
+/**
+ * Yields the files one at a time, because a folder may have thousands.
+ * @throws DcosctlError USAGE if a file can't be read
+ */
 export async function* definitionFiles(paths: readonly string[]): AsyncGenerator<DefinitionFile | BrokenFile> {
   for (const path of paths) {
     for (const file of await filesAt(path)) {
@@ -41,7 +44,10 @@ export async function* definitionFiles(paths: readonly string[]): AsyncGenerator
   }
 }
 
-/** @throws DcosctlError USAGE if one can't be read, or is neither JSON nor YAML */
+/**
+ * Reads and parses all definition files.
+ * @throws DcosctlError USAGE if a file can't be read, or is neither JSON nor YAML
+ */
 export async function readDefinitionFiles(paths: readonly string[]): Promise<readonly DefinitionFile[]> {
   const files: DefinitionFile[] = []
   for await (const file of definitionFiles(paths)) {
@@ -51,7 +57,7 @@ export async function readDefinitionFiles(paths: readonly string[]): Promise<rea
   return files
 }
 
-/** Pipes have no ending in their name. */
+/** Parses JSON or YAML. Without a file extension, as with a pipe, the content decides which. */
 export function parseDefinitions(file: string, text: string): ReturnType<typeof locatedDocuments> {
   if (text.includes('\0')) return { mistakes: [{ line: 1, says: 'it is not a text file in UTF-8' }] }
   if (/\.json$/i.test(file) || (!/\.ya?ml$/i.test(file) && /^\s*[[{]/.test(text))) return locatedJson(text)
@@ -72,7 +78,7 @@ async function filesAt(path: string): Promise<readonly string[]> {
     .toSorted()
 }
 
-/** @throws DcosctlError USAGE */
+/** @throws DcosctlError USAGE if the file can't be read */
 export const readText = (path: string): Promise<string> =>
   readSmallFile(path, largestFile).catch(error => {
     throw wrongUsage(`${path} can't be read: ${because(error)}.`)

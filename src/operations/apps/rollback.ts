@@ -1,4 +1,4 @@
-// Plans the way back from an unfinished deployment beside the old version.
+// Plans the rollback of an unfinished blue-green or canary deployment.
 import { besideId } from '../../../runbooks/deploy-beside.ts'
 import { rollBackApp } from '../../../runbooks/roll-back-app.ts'
 import { refused } from '../../base/errors.ts'
@@ -12,7 +12,10 @@ import { liveApps } from './app-sources.ts'
 import { balancersAmong } from './deploy/can-run-beside.ts'
 import { labelOf, replacesLabel } from './deploy/side-by-side.ts'
 
-/** Changes nothing. @throws DcosctlError REFUSED if nothing runs beside the app */
+/**
+ * Returns the plan for `apps rollback`, without changing anything.
+ * @throws DcosctlError REFUSED if the app has no unfinished deployment
+ */
 export async function planRollback(world: World, app: string): Promise<DcosPlan> {
   const { marathon } = await leadingMarathon(world)
   const beside = await currentDefinition(marathon, 'app', besideId(app))
@@ -30,7 +33,7 @@ export async function planRollback(world: World, app: string): Promise<DcosPlan>
     app,
     version,
     instances: instancesOf('app', await definitionAt(marathon, app, version)),
-    // While it is still being deployed, Marathon allows nothing but its removal.
+    // While the new version is still being deployed, Marathon only allows removing it.
     hasTraffic: instancesOf('app', beside) > 1 && underWay.length === 0 && balancers.length > 0,
     balancers,
     patience: patienceOf(world.file).agent,

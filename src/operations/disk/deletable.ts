@@ -1,4 +1,4 @@
-// Finds what may be deleted on a node, in shell: a plan and its steps ask the same functions.
+// Shell functions that find what may be deleted on a node. Planning and deleting use the same ones.
 
 import { switchUserFunctions } from '../../clients/ssh/other-user.ts'
 import { quote } from '../../clients/ssh/quote.ts'
@@ -14,9 +14,9 @@ const assignments = (places: DiskPlaces): string =>
     .join('\n')
 
 /**
- * POSIX sh with the tools of EL7. `$1` to `$4`: seconds for packages, containers and the journal, and
- * how many snapshots of ZooKeeper stay. Then one function for each kind prints `IDENTITY TAB NAME`
- * of what nothing uses and what is old enough. The identity changes with the thing.
+ * Returns POSIX sh for the tools of EL7. `$1` to `$3` are the minimum ages in seconds of packages, containers and
+ * journal files; `$4` is how many ZooKeeper snapshots to keep. One function per kind prints `IDENTITY TAB NAME` for
+ * each unused item that is old enough. The identity changes whenever the item does.
  */
 export const deletableFunctions = (places: DiskPlaces): string => `${switchUserFunctions}
 set -u

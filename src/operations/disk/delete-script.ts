@@ -1,4 +1,4 @@
-// Deletes what a plan names on a node, if nothing uses it by now.
+// The script that deletes a plan's items from a node, if they are still unused.
 
 import { Failed } from '../../base/errors.ts'
 import { quote } from '../../clients/ssh/quote.ts'
@@ -8,11 +8,10 @@ import { binName } from '../../cluster/dcos/unused-folders.ts'
 import { deletableFunctions } from './deletable.ts'
 
 /**
- * After the arguments of `deletableFunctions`: a kind, and `look` or `delete`. Stdin has lines of
- * `IDENTITY TAB NAME`. Prints the names that are still there.
- *
- * Folders first go into a bin that only root can enter. So nobody can change a sandbox while root
- * deletes it, no package is ever half there, and after a kill the rest is found again.
+ * Takes the arguments of `deletableFunctions`, then a kind, and `look` or `delete`. Reads `IDENTITY TAB NAME` lines
+ * from stdin, and prints the names that still exist. Folders are first moved to a root-only trash folder, so that
+ * nobody can change a sandbox while root deletes it, no package is ever half deleted, and the rest is found again after
+ * a kill.
  */
 export const deleteFromDiskScriptFor = (places: DiskPlaces): string => `${deletableFunctions(places)}
 kind=$1 how=$2
@@ -108,7 +107,10 @@ echo end
 
 export const deleteFromDiskScript = deleteFromDiskScriptFor(diskPlaces)
 
-/** @throws Error if the answer is incomplete */
+/**
+ * Returns the names that the delete script reports as still present.
+ * @throws Error if the output is incomplete
+ */
 export function readLeft(output: string): readonly string[] {
   const lines = output.split('\n').filter(line => line !== '')
   if (lines.at(-1) !== 'end') throw new Failed('the script that deletes from its disks did not finish')

@@ -1,4 +1,4 @@
-// The table of `dcosctl disk`. Pure.
+// Formats the table of `dcosctl disk`.
 
 import { sayBytes } from '../../base/text/bytes.ts'
 import { counted } from '../../base/text/list-some.ts'
@@ -9,14 +9,14 @@ import { table } from '../../cli/table.ts'
 import type { DiskReport, ReportedDisk } from './report-disks.ts'
 
 const mostShown = 20
-/** Share of a disk. */
+/** The used share from which a disk is shown in red. */
 const nearlyFull = 0.9
 
-/** Rounded as it is shown. */
+/** Returns the used share of a disk, rounded to whole percent as it is displayed. */
 const usedShare = ({ bytes, free }: ReportedDisk): number =>
   bytes === 0 ? 0 : Math.round((1 - free / bytes) * 100) / 100
 
-/** The fullest disks first, and on each the biggest things. */
+/** Formats the report with the fullest disks first, and each disk's biggest consumers. */
 export function disksText({ disks, deletable, hasHistory }: DiskReport, colours: boolean): string {
   const fullest = disks.toSorted((a, b) => usedShare(b) - usedShare(a))
   const rows = fullest.slice(0, mostShown).map(disk => {

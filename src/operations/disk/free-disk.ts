@@ -1,4 +1,4 @@
-// Deletes what a plan names from the disks of nodes. What is in use or has changed since stays.
+// Deletes a plan's items from the nodes' disks. Items that are in use or have changed are kept.
 
 import { because, Failed } from '../../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
@@ -13,7 +13,6 @@ import { limitArguments } from './survey-disks.ts'
 
 type OnNode = ActionOf<'free-disk'>['nodes'][number]
 
-/** Milliseconds. */
 const within = { look: 60_000, delete: 30 * 60_000 } as const
 
 export const freeDisk: Does<'free-disk'> = {
@@ -22,7 +21,7 @@ export const freeDisk: Does<'free-disk'> = {
     return left.every(names => names.length === 0) ? 'in-place' : 'absent'
   },
 
-  /** Also goes on where one node fails: the others may be nearly full. */
+  /** Continues if one node fails, because the others may be nearly full. */
   async perform(action, world, { signal, say }) {
     let done = 0
     const results = await mapParallel(action.nodes, nodesAtOnce, async on => {
@@ -63,7 +62,7 @@ function sayFreed(results: readonly Freed[]): string {
   return stays.length === 0 ? freed : `${freed}; in use or changed by now, and kept: ${listSome(stays)}`
 }
 
-/** The names of what is still there; after `delete`, because it must not go. */
+/** Returns the names of the items that still exist. After `delete`, these are the ones that had to be kept. */
 async function leftOn(
   world: World,
   { kind, limits }: ActionOf<'free-disk'>,

@@ -1,4 +1,5 @@
-// How soon a disk is full, from the free space that scheduled backups and `check --record` keep on this machine.
+// Estimates when a disk will be full, from the free space that scheduled backups and `check --record` save on this
+// host.
 import { z } from 'zod'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
 import { type Environment, HistoryFile } from '../../cluster/context/history-file.ts'
@@ -12,20 +13,20 @@ const reading = z.object({
 })
 export type DiskReading = z.output<typeof reading>
 
-/** A node takes about 60 bytes for each of its disks. */
+/** The history of free space. Each reading takes about 60 bytes per disk. */
 export const diskHistory = new HistoryFile('disks.jsonl', reading, 32 * 1024 * 1024)
 
 const nameOf = (node: string, mount: string): string => `${node} ${mount}`
 
-/** `KIB MOUNT` of each local file system; those of containers come and go. */
+/** Prints `KIB MOUNT` for each local file system, except those of containers, which come and go. */
 const freeSpaceScript = `df -Pkl 2>/dev/null | awk '
   $1 ~ /^(tmpfs|devtmpfs|shm|overlay)$/ && $6 != "/" { next }
   NR > 1 { free = $4; for (field = 1; field <= 5; field++) sub(/^[^ ]+ +/, ""); print free, $0 }'`
 
-/** Bytes. With more, one node would soon push what all others say out of the file. */
+/** Limits each node's output, so that one node can't push the others' data out of the history file. */
 const longestAnswer = 64 * 1024
 
-/** Keeps on this machine how much space is free. Nodes that don't answer are left out. */
+/** Records the nodes' free space on this host. Nodes that don't answer are left out. */
 export async function recordFreeSpace(
   world: Pick<World, 'file' | 'hosts'>,
   nodes: readonly NodeName[],
@@ -55,8 +56,8 @@ const hour = 3600
 const windows = [24 * hour, 7 * 24 * hour] as const
 
 /**
- * Seconds until the disk is full at the pace of the last day or the last week, whichever is faster.
- * Null if it doesn't fill up, undefined if nothing older than an hour is known.
+ * Returns the seconds until the disk is full, at the faster of the last day's and the last week's rate. Null if it
+ * isn't filling up; undefined without a reading older than an hour.
  */
 export function fullIn(
   past: readonly DiskReading[],
@@ -71,7 +72,7 @@ export function fullIn(
   if (seen.length === 0) return undefined
   const paces = windows.flatMap(window => {
     const recent = seen.filter(({ age }) => age <= window)
-    // Since the disk was emptiest: what was deleted in between says nothing about its growth.
+    // Measure from when the disk was emptiest, so that deletions in between don't hide its growth.
     const emptiest = recent.reduce((a, b) => (b.free >= a.free ? b : a), recent[0] ?? { age: 1, free: 0 })
     return emptiest.free > free ? [(emptiest.free - free) / emptiest.age] : []
   })

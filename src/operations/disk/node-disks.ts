@@ -1,4 +1,4 @@
-// What fills the disks of a node, and what of it may be deleted, by one script. Pure parser beside it.
+// The script that measures a node's disk usage and deletable items, and the parser for its output.
 
 import { Failed } from '../../base/errors.ts'
 import { type DiskPlaces, diskPlaces } from '../../cluster/dcos/disk-places.ts'
@@ -6,13 +6,13 @@ import { binName } from '../../cluster/dcos/unused-folders.ts'
 import { type Deletable, type DeletableKind, deletableKinds, deletable as deletableSchema } from '../../plan/actions.ts'
 import { deletableFunctions } from './deletable.ts'
 
-/** Most things of one kind that are listed at a time; the next run finds the rest. */
+/** The most items of one kind that are listed at a time. The next run finds the rest. */
 export const mostListed = 1000
 
-/** Seconds, also for a disk on which a task has made millions of files. What is left then has no size. */
+/** The total time for measuring, even on a disk with millions of files. Anything not measured by then has no size. */
 const measureTimeoutSeconds = 480
 
-/** Measures a folder for two minutes at most. Arguments: see `deletableFunctions`. */
+/** Returns the script, which spends at most two minutes per folder. For its arguments, see `deletableFunctions`. */
 export const nodeDiskScriptFor = (
   places: DiskPlaces,
   timeoutSeconds = measureTimeoutSeconds,
@@ -70,11 +70,11 @@ echo end
 export const nodeDiskScript = nodeDiskScriptFor(diskPlaces)
 
 interface MeasuredDisk {
-  /** Where it is mounted. */
+  /** The disk's mount point. */
   readonly mount: string
   readonly bytes: number
   readonly free: number
-  /** The biggest first; null if measuring it took too long. */
+  /** Disk usage by category, biggest first. `bytes` is null if measuring took too long. */
   readonly uses: readonly { readonly what: string; readonly bytes: number | null }[]
 }
 
@@ -83,12 +83,15 @@ export interface NodeDisks {
   readonly deletable: ReadonlyMap<DeletableKind, readonly Deletable[]>
 }
 
-/** More than the script asks for. */
+/** A limit on the disks parsed per node, higher than the script can report. */
 const mostDisks = 16
 
 const isCount = (text: string): boolean => /^\d{1,15}$/.test(text)
 
-/** Leaves out what no node would say. @throws Error if the answer is incomplete */
+/**
+ * Parses the script's output, ignoring invalid lines.
+ * @throws Error if the output is incomplete
+ */
 export function readNodeDisks(output: string): NodeDisks {
   const lines = output.split('\n').map(line => line.split('\t'))
   if (!lines.some(([kind]) => kind === 'end')) throw new Failed('the script that looks at its disks did not finish')
@@ -115,7 +118,7 @@ function addUse(uses: { what: string; bytes: number | null }[], what: string, by
   else known.bytes = known.bytes === null || bytes === null ? null : known.bytes + bytes
 }
 
-/** As the script calls the folder in which each kind lies. */
+/** The script's labels for the folders that contain each kind of item. */
 const folders: Readonly<Record<DeletableKind, readonly string[]>> = {
   containers: ['container logs', 'Docker containers'],
   images: ['container logs', 'Docker images'],
@@ -128,10 +131,10 @@ const folders: Readonly<Record<DeletableKind, readonly string[]>> = {
 export const liesOn = ({ disks }: NodeDisks, kind: DeletableKind, mount: string): boolean =>
   disks.some(disk => disk.mount === mount && disk.uses.some(({ what }) => folders[kind].includes(what)))
 
-/** What can't be measured in time is probably the biggest. */
+/** Returns the size to sort by. A folder that couldn't be measured in time is probably the biggest. */
 const sizeOf = ({ bytes }: MeasuredDisk['uses'][number]): number => bytes ?? Number.MAX_VALUE
 
-/** What can't stand in a plan is not deleted. */
+/** Adds one item. An item that the plan's schema rejects is skipped, and so never deleted. */
 function addItem(deletable: Map<DeletableKind, Deletable[]>, fields: readonly string[]): void {
   const [named, identity = '', name = '', bytes = '', says = ''] = fields
   const kind = deletableKinds.find(each => each === named)
@@ -153,7 +156,7 @@ const dockerNames: ReadonlyMap<string, string> = new Map([
 
 const powers = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
 
-/** `1.092GB` (docker/go-units HumanSize); null for anything else. */
+/** Converts a size such as `1.092GB` (docker/go-units HumanSize) to bytes; null for anything else. */
 function dockerBytes(text: string): number | null {
   const [, amount, unit = ''] = /^([\d.]+)([kMGTP]?B)$/.exec(text) ?? []
   return amount === undefined ? null : Math.round(Number(amount) * 1000 ** powers.indexOf(unit))

@@ -1,4 +1,4 @@
-// Plans `disk --prune`: what may be deleted now, node by node. Changes nothing.
+// Plans `disk --prune`: lists what may be deleted on each node, without changing anything.
 
 import { freeDiskSpace } from '../../../runbooks/free-disk.ts'
 import { refused } from '../../base/errors.ts'
@@ -9,10 +9,13 @@ import { notes } from '../../plan/words.ts'
 import { liesOn, mostListed, type NodeDisks } from './node-disks.ts'
 import { diskLimitsOf, type SurveyedDisks } from './survey-disks.ts'
 
-/** All of a plan is in memory, and in the journal of its run. */
+/** Limits the plan's size, because the whole plan is held in memory and written to the journal. */
 const mostPlanned = 20_000
 
-/** Undefined if there is nothing to delete. @throws DcosctlError REFUSED if the agents can't be listed */
+/**
+ * Returns the plan, or undefined if there is nothing to delete.
+ * @throws DcosctlError REFUSED if the agents can't be listed
+ */
 export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks, mount?: string): DcosPlan | undefined {
   if (noAgents !== undefined)
     throw refused(`The agents can't be listed: ${noAgents}.`, 'free the masters only:  dcosctl disk --prune --masters')
@@ -48,7 +51,10 @@ export function planFreeDisk(world: World, { nodes, noAgents }: SurveyedDisks, m
   })
 }
 
-/** @throws DcosctlError REFUSED if no node has such a disk */
+/**
+ * Keeps only the items on one mount point.
+ * @throws DcosctlError REFUSED if no node has such a disk
+ */
 function onlyOn<N extends NodeDisks>(mount: string, nodes: readonly N[]): readonly N[] {
   const mounts = new Set(nodes.flatMap(({ disks }) => disks.map(disk => disk.mount)))
   if (!mounts.has(mount))
@@ -64,7 +70,7 @@ function onlyOn<N extends NodeDisks>(mount: string, nodes: readonly N[]): readon
 
 type OfNode = Pick<NodeDisks, 'deletable'>
 
-/** The biggest things. Of ZooKeeper all: a snapshot may not outlive the logs that belong to it. */
+/** Keeps the biggest items up to the limit, plus all of ZooKeeper's: a snapshot must not outlive its logs. */
 function biggest<N extends OfNode>(nodes: readonly N[]): { readonly planned: readonly N[]; readonly isAll: boolean } {
   const all = nodes.flatMap(({ deletable }) =>
     [...deletable].flatMap(([kind, items]) => (kind === 'zookeeper' ? [] : items)),

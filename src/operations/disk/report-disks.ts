@@ -1,4 +1,4 @@
-// What `dcosctl disk` answers: disks, how soon each is full, and what could be deleted.
+// Builds the result of `dcosctl disk`: the disks, when each will be full, and what could be deleted.
 
 import { DcosctlError } from '../../base/errors.ts'
 import { listSome } from '../../base/text/list-some.ts'
@@ -29,7 +29,7 @@ export function reportDisks({ nodes, noAgents }: SurveyedDisks, past: readonly D
   }
 }
 
-/** If a part of the answer is missing. */
+/** Returns an error if nodes didn't answer or the agents couldn't be listed. */
 export function missingDisks({ failed, noAgents }: DiskReport): DcosctlError | undefined {
   const missing = [
     ...(noAgents === undefined ? [] : [`The agents can't be listed: ${noAgents}.`]),

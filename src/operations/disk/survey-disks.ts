@@ -1,4 +1,4 @@
-// Asks nodes what fills their disks, and what of it may be deleted. Reads only.
+// Measures the nodes' disk usage and finds deletable items. Read-only.
 
 import { because } from '../../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
@@ -12,10 +12,10 @@ import type { NodeName } from '../../plan/types.ts'
 import { type ChosenNodes, chooseNodes } from '../nodes/choose-nodes.ts'
 import { type NodeDisks, nodeDiskScript, readNodeDisks } from './node-disks.ts'
 
-/** `error`: why it can't be asked. */
+/** A node's disks, or in `error` the reason why they couldn't be measured. */
 type SurveyedNode = { readonly node: NodeName } & (NodeDisks | { readonly error: string })
 
-/** Milliseconds: a large disk takes minutes to measure. */
+/** A large disk takes minutes to measure. */
 const timeoutMs = 15 * 60_000
 
 export function diskLimitsOf({ file }: Pick<World, 'file'>): DiskLimits {
@@ -28,17 +28,17 @@ export function diskLimitsOf({ file }: Pick<World, 'file'>): DiskLimits {
   }
 }
 
-/** The first arguments of the scripts on nodes. */
+/** Returns the limits as the first arguments of the disk scripts. */
 export const limitArguments = ({ packages, containers, journal, snapshots }: DiskLimits): readonly string[] =>
   [packages, containers, journal, snapshots].map(String)
 
 export interface SurveyedDisks {
   readonly nodes: readonly SurveyedNode[]
-  /** Why the agents are missing, where all nodes were meant. A full disk may be the reason. */
+  /** The reason why the agents couldn't be listed when all nodes were requested. A full disk may be the cause. */
   readonly noAgents?: string
 }
 
-/** Without a choice all nodes. */
+/** Measures the selected nodes, or all nodes if none are selected. */
 export async function surveyDisks(world: World, flags: ChosenNodes): Promise<SurveyedDisks> {
   if (flags.names.length > 0 || flags.masters || flags.agents)
     return { nodes: await surveyNodes(world, await chooseNodes(world, flags)) }

@@ -1,4 +1,4 @@
-// Deletes what a removed framework kept in ZooKeeper: as a restore that mirrors an empty subtree.
+// Deletes a removed framework's znodes, by restoring an empty subtree in mirror mode.
 
 import { Failed } from '../../base/errors.ts'
 import type { BatchClient } from '../../clients/zookeeper/batch/client.ts'
@@ -49,7 +49,7 @@ export const deleteServiceZnodes: Does<'delete-service-znodes'> = {
   },
 }
 
-/** `why`: a sign that the framework lives, for which nothing is deleted. */
+/** Counts the remaining znodes. `why` is set if the framework may still be alive; then nothing is deleted. */
 async function leftOf(
   pipe: BatchClient,
   action: ActionOf<'delete-service-znodes'>,

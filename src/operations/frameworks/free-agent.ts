@@ -50,12 +50,12 @@ async function free(world: World, action: Freeing, wanted: Wanted, how: Free): P
   const held = await heldOn(mesos, action, wanted)
   if (!held) throw new Failed(`the agent ${action.agent} is not registered`)
   if (held.length > 0) await how(mesos, action.agent, held)
-  // Mesos changes its own list before it answers.
+  // Verify right away: Mesos updates its own list before it responds.
   const left = await heldOn(mesos, action, wanted)
   if (left?.length !== 0) throw new Failed(`Mesos accepted the request, but still lists ${left?.length ?? 'no agent'}`)
 }
 
-/** As Mesos lists them now; undefined if the agent is not registered. */
+/** Returns the matching resources that Mesos lists now; undefined if the agent is not registered. */
 async function heldOn(mesos: Service, { agent, roles }: Freeing, wanted: Wanted) {
   const { agents } = await reservationsOf(mesos)
   const found = agents.find(({ id }) => id === agent)

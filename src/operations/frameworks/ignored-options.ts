@@ -1,4 +1,4 @@
-// Finds the options that a version of a package does not have. Cosmos ignores them without a word.
+// Finds the options that a package version doesn't have. Cosmos silently ignores them.
 import { withoutLineBreaks } from '../../base/line-breaks.ts'
 import { isObject } from '../../base/same-json.ts'
 
@@ -6,7 +6,7 @@ import { isObject } from '../../base/same-json.ts'
 export function findIgnoredOptions(options: unknown, schema: unknown, prefix = ''): readonly string[] {
   if (!isObject(options) || !isObject(schema) || !isObject(schema.properties)) return []
   const { properties } = schema
-  // Such a section takes names of the operator's choice, or names more options under conditions.
+  // An open section accepts arbitrary names, or defines more options conditionally.
   const isOpen =
     isObject(schema.additionalProperties) ||
     ['patternProperties', 'dependencies', 'oneOf', 'anyOf', 'allOf'].some(keyword => keyword in schema)

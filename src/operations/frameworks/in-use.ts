@@ -1,4 +1,4 @@
-// Whether a framework still uses what is about to be freed. Asked when the plan is made, and again before each change.
+// Checks whether a framework still uses the resources to be freed: when planning, and again before each change.
 
 import { Failed } from '../../base/errors.ts'
 import { frameworksOf, type MesosFramework } from '../../clients/mesos/frameworks.ts'
@@ -8,12 +8,15 @@ import { leadingMesos } from '../../cluster/discovery/mesos-leader.ts'
 import { usersOf } from './left-behind.ts'
 
 interface Freed {
-  /** Its key. */
+  /** The framework's normalized name (its service key). */
   readonly framework: string
   readonly roles: readonly string[]
 }
 
-/** Why nothing may be freed; undefined if Mesos knows no reason. That it is inactive or missing proves nothing. */
+/**
+ * Returns why nothing may be freed, or undefined if Mesos knows no reason. An inactive or missing framework may still
+ * come back.
+ */
 function whyInUse({ framework, roles }: Freed, frameworks: readonly MesosFramework[]): string | undefined {
   const own = frameworks.filter(({ name }) => serviceKey(name) === framework)
   const connected = own.find(each => each.connected)
@@ -27,7 +30,10 @@ function whyInUse({ framework, roles }: Freed, frameworks: readonly MesosFramewo
   return undefined
 }
 
-/** @returns the leading master. @throws Error if the framework has come back */
+/**
+ * Returns the leading Mesos master after checking the framework.
+ * @throws Error if the framework has come back
+ */
 export async function assertNotInUse(world: World, freed: Freed) {
   const mesos = await leadingMesos(world)
   const why = whyInUse(freed, await frameworksOf(mesos))

@@ -1,4 +1,4 @@
-// Puts together what Mesos and ZooKeeper know of each framework: its state, its reservations, its znodes. Pure.
+// Combines each framework's state, reservations and znodes from Mesos and ZooKeeper.
 
 import type { MesosFramework } from '../../clients/mesos/frameworks.ts'
 import { type Reservations, type Reserved, volumeOf } from '../../clients/mesos/reservations.ts'
@@ -11,37 +11,37 @@ interface Volume {
   readonly mib: number
 }
 
-/** What is reserved for a framework on one agent. */
+/** The resources that are reserved for a framework on one agent. */
 export interface ReservedOnAgent {
   readonly agent: string
   readonly hostname: string
   readonly roles: readonly string[]
   readonly cpus: number
   readonly mem: number
-  /** MiB, volumes included. */
+  /** The reserved disk space in MiB, including volumes. */
   readonly disk: number
   readonly volumes: readonly Volume[]
 }
 
 export interface Framework {
-  /** As Mesos has it, else as ZooKeeper or the role has it. */
+  /** The name in Mesos, or else the name derived from its znodes or its role. */
   readonly name: string
-  /** One for all ways to write the name. */
+  /** The normalized name, which is the same for all spellings of the name. */
   readonly key: string
-  /** unknown: Mesos doesn't know it, and can't say whether it was removed. */
+  /** `unknown` means that Mesos doesn't list the framework, and can't say whether it was removed. */
   readonly state: MesosFramework['is'] | 'unknown'
   readonly isConnected: boolean
   readonly removedAt: string | null
   readonly tasks: number
   readonly reservations: readonly ReservedOnAgent[]
-  /** Frameworks that use the same role: nobody can tell whose the reservations are. */
+  /** Other frameworks that use the same role. If there are any, the reservations' owner is unclear. */
   readonly sharedBy: readonly string[]
   readonly znodes: ServiceZnodes | null
 }
 
 const order = ['registered', 'inactive', 'removed'] as const
 
-/** Sorted by name. */
+/** Returns one summary per framework, sorted by name. */
 export function leftBehind(
   frameworks: readonly MesosFramework[],
   { agents }: Reservations,
@@ -71,14 +71,15 @@ export function leftBehind(
   })
 }
 
-/** Keys of the frameworks that use a role, removed ones included. */
+/** Returns the keys of the frameworks that use a role, including removed ones. */
 export const usersOf = (role: string, frameworks: readonly MesosFramework[]): readonly string[] => [
   ...new Set(frameworks.filter(({ roles }) => roles.includes(role)).map(({ name }) => serviceKey(name))),
 ]
 
 /**
- * The SDK service that the role is named after: any other framework can register with that role, and its cleanup would
- * delete the service's volumes. Else the only framework that uses it, else nobody: then it stands for itself.
+ * Returns the owner of a role's reservations. Prefers the SDK service that the role is named after, because any
+ * framework can register with that role, and its cleanup would delete the service's volumes. Falls back to the only
+ * framework that uses the role, then to the role itself.
  */
 function ownerOf(role: string, frameworks: readonly MesosFramework[], isThere: (key: string) => boolean): string {
   const service = serviceOfRole(role)

@@ -39,7 +39,7 @@ export const cosmosRequestsAtOnce = 4
 export async function upgradesOf(world: World, { app, name, version }: InstalledPackage): Promise<Upgrades> {
   const cosmos = anyCosmos(world)
   const direct = upgradesTo(cosmos, app).catch(async (error: unknown) => {
-    // Cosmos passes this question on to the package's manager, which wants a login.
+    // Cosmos forwards this request to a managed package's manager, which requires a login.
     refuseManaged(app, await describeRelease(cosmos, name, version).catch(() => undefined))
     throw error
   })
@@ -53,7 +53,7 @@ export function refuseManaged(app: string, release: Release | undefined): void {
   if (manager) throw refused(`Only the package ${manager} can upgrade ${app}.`, 'use its own commands')
 }
 
-/** From Marathon's labels, so that there is a list even if Cosmos fails. */
+/** Lists the packages from Marathon's labels, so that there is a list even if Cosmos fails. */
 export async function listPackages(world: World, forDcos?: string): Promise<PackageList> {
   if (forDcos !== undefined && !/^\d+\.\d+(\.\d+)?$/.test(forDcos))
     throw wrongUsage(`--dcos ${forDcos} is not a version such as 2.2.1.`)

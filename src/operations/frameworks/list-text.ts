@@ -1,4 +1,4 @@
-// The table of `frameworks list`. Pure.
+// Formats the table of `frameworks list`.
 
 import { sayBytes } from '../../base/text/bytes.ts'
 import { counted, listSome } from '../../base/text/list-some.ts'

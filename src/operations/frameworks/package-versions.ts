@@ -1,4 +1,4 @@
-// Which versions of a package are newer, how to get there, and which DC/OS needs. Pure.
+// Compares package versions, finds upgrade paths, and knows which versions DC/OS requires.
 
 import type { Release } from '../../cluster/discovery/cosmos.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
@@ -12,19 +12,20 @@ const compareVersions = (a: string, b: string): number =>
 
 export const precedes = (version: string, other: string): boolean => compareVersions(version, other) < 0
 
-/** Each list has the highest version first. */
+/** The versions that a package could be upgraded to. Each list has the highest version first. */
 export interface Upgrades {
-  /** Those of `newer` that the package allows in one step. */
+  /** The versions in `newer` that the package allows upgrading to in one step. */
   readonly upgradesTo: readonly string[]
   readonly newer: readonly string[]
-  /** Higher but released earlier, or lower but released later. */
+  /** Versions that are higher but were released earlier, or lower but were released later. */
   readonly unclear: readonly string[]
 }
 
 /**
- * Neither the version nor the release number alone tells what is newer. Packages have changed their
- * numbering (kibana went from 4.5.3 to 2.0.0-5.5.1), and old lines get late fixes (marathon 1.4.12
- * came after 1.6.490). `releases`: release numbers by version. `direct`: what Cosmos allows in one step.
+ * Finds the newer versions. Neither the version nor the release number alone decides that: packages have changed their
+ * numbering (kibana went from 4.5.3 to 2.0.0-5.5.1), and old lines get late fixes (marathon 1.4.12 came after 1.6.490).
+ * @param releases release numbers by version
+ * @param direct the versions that Cosmos allows in one step
  */
 export function findUpgrades(
   installed: string,
@@ -32,7 +33,7 @@ export function findUpgrades(
   direct: readonly string[],
 ): Upgrades {
   const own = releases.get(installed)
-  // A number that is there twice shows several repositories, and each counts by itself.
+  // A duplicate release number means several repositories, each with its own numbering.
   const hasOrder = own !== undefined && new Set(releases.values()).size === releases.size
   const isHigher = (version: string) => precedes(installed, version)
   const isLater = (version: string) => (hasOrder ? (releases.get(version) ?? own) > own : isHigher(version))
@@ -49,14 +50,14 @@ export function findUpgrades(
 export const allows = (versions: readonly string[], version: string): boolean =>
   versions.includes('*') || versions.includes(version)
 
-/** The fewest upgrades that end with `to`; empty if none lead there. */
+/** Returns the shortest series of upgrades that ends at `to`; empty if there is none. */
 export function stepsTo(
   from: string,
   to: string,
   releases: readonly Pick<Release, 'version' | 'upgradesFrom'>[],
 ): readonly string[] {
   const ways = new Map<string, readonly string[]>([[from, []]])
-  // Breadth first: the loop also visits what it adds.
+  // Breadth-first search: the loop also visits the entries that it adds.
   for (const [reached, way] of ways)
     for (const { version, upgradesFrom } of releases)
       if (!ways.has(version) && precedes(reached, version) && allows(upgradesFrom, reached))
@@ -64,7 +65,7 @@ export function stepsTo(
   return ways.get(to) ?? []
 }
 
-/** The oldest that were tested with DC/OS 2.2 (mesosphere/dcos-docs-site, version-policy). */
+/** The oldest package versions that were tested with DC/OS 2.2 (mesosphere/dcos-docs-site, version-policy). */
 const oldestTested = new Map([
   ['cassandra', '2.4'],
   ['confluent-kafka', '2.5'],
@@ -88,7 +89,10 @@ export type Need =
   | { readonly needsUpgrade: 'yes'; readonly atLeast: string }
   | { readonly needsUpgrade: 'no' | 'unknown' }
 
-/** Cosmos can't tell: packages name the oldest DC/OS that they run on, but never the newest. */
+/**
+ * Returns whether a DC/OS version needs a newer package. Cosmos can't tell: packages name only their oldest supported
+ * DC/OS.
+ */
 export function needOf(name: string, version: string, dcos: string | null): Need {
   const [atLeast, number] = [oldestTested.get(name), /^v?(\d.*)/.exec(version)?.[1]]
   if (!atLeast || !number || !dcos || !precedes(dcos, '2.3')) return { needsUpgrade: 'unknown' }

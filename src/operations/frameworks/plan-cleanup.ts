@@ -1,4 +1,4 @@
-// Plans `frameworks cleanup`, and refuses while anything shows that the framework lives. Changes nothing.
+// Plans `frameworks cleanup`, and refuses if there is any sign that the framework is still alive.
 
 import { backupObjects } from '../../../runbooks/backup.ts'
 import { cleanUpFramework, type FrameworkToCleanUp } from '../../../runbooks/clean-up-framework.ts'
@@ -23,7 +23,10 @@ import type { Framework } from './left-behind.ts'
 import { hasLeftovers, sayVolumes, sayZnodes } from './list-text.ts'
 import { type FrameworksSeen, surveyFrameworks } from './survey-frameworks.ts'
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Returns the plan for `frameworks cleanup`, without changing anything.
+ * @throws DcosctlError REFUSED
+ */
 export async function planCleanup(world: World, name: string, reason: string | undefined): Promise<DcosPlan> {
   const seen = await surveyFrameworks(world)
   const framework = removable(seen, name)
@@ -41,7 +44,10 @@ export async function planCleanup(world: World, name: string, reason: string | u
 
 const see = 'see all frameworks:  dcosctl frameworks list'
 
-/** The framework of this name, if nothing shows that it lives. @throws DcosctlError REFUSED */
+/**
+ * Returns the named framework, if there is no sign that it is still alive.
+ * @throws DcosctlError REFUSED
+ */
 export function removable({ frameworks, znodes }: FrameworksSeen, name: string): Framework {
   const found = frameworks.find(({ key }) => key === serviceKey(name))
   if (!found) throw refused(`Neither Mesos nor ZooKeeper knows a framework ${name}.`, see)
@@ -69,7 +75,7 @@ export function removable({ frameworks, znodes }: FrameworksSeen, name: string):
 
 const appOf = ({ key }: Pick<Framework, 'key'>): string => `/${key.replaceAll('__', '/')}`
 
-/** Marathon would start the scheduler again. */
+/** Refuses while the framework's app exists, because Marathon would start the scheduler again. */
 async function refuseWhileInMarathon(world: World, framework: Framework): Promise<void> {
   const { marathon } = await leadingMarathon(world)
   const id = appOf(framework)

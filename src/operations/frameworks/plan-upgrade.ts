@@ -43,7 +43,10 @@ export interface PackageFlags {
 
 const see = 'see all packages:  dcosctl frameworks upgrade'
 
-/** @throws DcosctlError USAGE, REFUSED */
+/**
+ * Returns the plan for `frameworks upgrade APP`.
+ * @throws DcosctlError USAGE, REFUSED
+ */
 export async function planPackageUpgrade(world: World, app: string, flags: PackageFlags): Promise<DcosPlan> {
   const [id, timeout, reason] = [absolute(app), durationOf('timeout', flags.timeout ?? '1h'), flags.reason?.trim()]
   const [facts, { apps, settings }] = await Promise.all([survey(world), liveMarathon(world)])
@@ -125,7 +128,7 @@ async function chooseRelease(
   )
 }
 
-/** A scheduler finds its state and its volumes by this name. */
+/** Refuses to rename the framework, because a scheduler finds its state and volumes by that name. */
 function refuseOtherName(current: Definition, wanted: Definition): void {
   const [before, after] = [current, wanted].map(app => labelOf(app, 'DCOS_PACKAGE_FRAMEWORK_NAME'))
   if (before && after !== undefined && serviceKey(before) !== serviceKey(after))
@@ -135,7 +138,9 @@ function refuseOtherName(current: Definition, wanted: Definition): void {
     )
 }
 
-/** A text for each field, variable and label. Only amounts have values: all others may be secret. */
+/**
+ * Describes each changed field, variable and label. Only numbers are shown with values; anything else may be secret.
+ */
 function differences(one: Definition, other: Definition, settings: MarathonSettings): ReadonlyMap<string, string> {
   const [before, after] = [asMarathonShows('app', one, settings), asMarathonShows('app', other, settings)]
   const entries = differingFields('app', one, other, settings).flatMap((field): [string, string][] => {

@@ -26,11 +26,11 @@ export const plansComplete: Ask<'plans-complete'> = async ({ app }, world) => {
   const wanted = 'its plans are complete'
   const { scheduler, command } = await schedulerOf(world, app)
   const names = await askJson(scheduler, '/v1/plans', z.array(z.string()))
-  // A plan `update` is served as `deploy`. Others, such as `backup-s3`, wait until somebody starts them.
+  // An `update` plan is served as `deploy`. Other plans, such as `backup-s3`, only run on request.
   for (const name of names.includes('recovery') ? ['deploy', 'recovery'] : ['deploy']) {
     const path = `/v1/plans/${name}`
     const answer = await scheduler.ask({ path })
-    // 202: not complete (503 in old versions). 417: it has errors.
+    // These statuses still carry a plan: 202 is incomplete (503 in old versions), and 417 has errors.
     const status = [202, 417, 503].includes(answer.status) ? 200 : answer.status
     const obstacle = obstacleIn(readJson(scheduler, path, { ...answer, status }, servicePlan))
     if (obstacle)
@@ -45,7 +45,7 @@ export const plansComplete: Ask<'plans-complete'> = async ({ app }, world) => {
 }
 
 function obstacleIn({ status, errors, phases }: z.output<typeof servicePlan>): string | undefined {
-  // The rest of an error quotes options (ConfigValidationError).
+  // Report only the field name: the rest of the error quotes option values (ConfigValidationError).
   const fields = errors.map(error => /^Field: '([^']+)'/.exec(error)?.[1] ?? 'unnamed')
   if (errors.length > 0) return `has errors (${listSome(fields)})`
   if (status === 'COMPLETE') return undefined
@@ -57,7 +57,7 @@ function obstacleIn({ status, errors, phases }: z.output<typeof servicePlan>): s
   return `waits for ${tasks}, ${steps.length - open.length} of ${steps.length} done`
 }
 
-/** Where Admin Router would send `/service/NAME` after a login (dcos/dcos adminrouter, cache.lua). */
+/** Finds the scheduler the way Admin Router routes `/service/NAME` after a login (dcos/dcos adminrouter, cache.lua). */
 async function schedulerOf(world: World, id: string): Promise<{ scheduler: Service; command: string }> {
   const { marathon } = await leadingMarathon(world)
   const [app, [task, other], agents] = await Promise.all([
@@ -78,7 +78,10 @@ async function schedulerOf(world: World, id: string): Promise<{ scheduler: Servi
   }
 }
 
-/** A scheduler's health check fails while its plan has errors. Then Marathon waits, but only the plan knows why. */
+/**
+ * Adds the SDK plan's state to a stalled deployment's error. Plan errors fail the scheduler's health check, so Marathon
+ * waits without knowing why.
+ */
 export const namingStuckPlan = (does: Does<'put-app'>): Does<'put-app'> => ({
   ...does,
   perform: (action, world, context) =>

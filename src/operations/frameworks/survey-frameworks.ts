@@ -9,12 +9,15 @@ import { serviceZnodes, type ZnodesSeen } from './znodes.ts'
 
 export interface FrameworksSeen {
   readonly frameworks: readonly Framework[]
-  /** Agents that are not registered now: what is reserved there isn't known. */
+  /** The number of agents that are not registered now, so their reservations are unknown. */
   readonly agentsAway: number
   readonly znodes: Pick<ZnodesSeen, 'unreadable' | 'upTo'>
 }
 
-/** @throws DcosctlError REFUSED where no Mesos master leads */
+/**
+ * Returns all frameworks with their reservations and znodes.
+ * @throws DcosctlError REFUSED if no Mesos master leads
+ */
 export async function surveyFrameworks(world: World): Promise<FrameworksSeen> {
   const leader = await leadingMaster(world)
   const mesos = serviceOn(world, leader, 'mesos')

@@ -1,4 +1,4 @@
-// How much each SDK service keeps in ZooKeeper, how old it is, and whether a client is connected there.
+// Measures each SDK service's data in ZooKeeper: its size, its age, and whether a client is connected.
 
 import { ctimeOf, mtimeOf, ownerOf } from '../../clients/zookeeper/batch/stat.ts'
 import { type SeenZnode, walkZnodes } from '../../clients/zookeeper/walk/walk.ts'
@@ -11,20 +11,20 @@ export interface ServiceZnodes {
   readonly path: string
   readonly znodes: number
   readonly bytes: number
-  /** ISO 8601: of the service's own znode. */
+  /** The creation time of the service's top znode, in ISO 8601. */
   readonly created: string
-  /** ISO 8601: the last change of any data. */
+  /** The time of the last change to any of its znodes, in ISO 8601. */
   readonly changed: string
-  /** Ephemeral znodes: a process holds each, such as the scheduler its lock. */
+  /** The number of ephemeral znodes. Each belongs to a live process, such as the scheduler's lock. */
   readonly held: number
 }
 
 export interface ZnodesSeen {
-  /** By what follows `/dcos-service-`. */
+  /** Each service's znodes, keyed by the name after `/dcos-service-`. */
   readonly services: ReadonlyMap<string, ServiceZnodes>
-  /** What the user of the cluster file may not read. */
+  /** Paths that the cluster file's ZooKeeper user may not read. */
   readonly unreadable: readonly string[]
-  /** The last transaction that was seen. */
+  /** The zxid of the last transaction that the scan saw. */
   readonly upTo: bigint
 }
 

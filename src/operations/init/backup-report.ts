@@ -1,4 +1,4 @@
-// Tells you what `init` has set up for backups, and what you must keep.
+// Reports what `init` has set up for backups, and what the operator must keep safe.
 
 import { signingFor } from '../../cluster/context/open-store.ts'
 import { fingerprint } from '../../formats/ssh-key.ts'
@@ -7,18 +7,21 @@ import { formatStore } from './store-flag.ts'
 
 export interface BackupsJson {
   readonly store: string
-  /** Empty if backups are not encrypted. */
+  /** The age recipients; empty if backups are not encrypted. */
   readonly recipients: readonly string[]
   readonly newAgeKey: string | null
-  /** Null if this account's signing key is unusable. */
+  /** The fingerprint of this account's signing key, or null if the key is unusable. */
   readonly signer: string | null
 }
 
-/** The last lines of an `init` without these flags. */
+/** The hint that `init` prints at the end if no backup flags were given. */
 export const backupHint = `For backups, add a store to the file, or delete it and run init again with
 --store and one of --new-age-key, --encrypt-to and --no-encryption.`
 
-/** Makes this account's signing key if there is none: its fingerprint belongs with the age key. */
+/**
+ * Returns the report. Creates this account's signing key if needed, because its fingerprint must be kept with the age
+ * key.
+ */
 export async function reportBackupSetup({
   store,
   encryption,

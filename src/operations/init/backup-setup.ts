@@ -34,8 +34,8 @@ export const hasBackupFlags = (flags: BackupFlags): boolean =>
   (flags.store ?? flags['encrypt-to'] ?? flags['new-age-key']) !== undefined || flags['no-encryption'] === true
 
 /**
- * Checks the flags, and writes nothing. Returns undefined if none of them is given.
- * @param path of the cluster file
+ * Validates the backup flags without writing anything. Returns undefined if none is given.
+ * @param path the path of the cluster file
  * @throws DcosctlError
  */
 export async function planBackupSetup(flags: BackupFlags, path: string): Promise<BackupSetup | undefined> {
@@ -65,7 +65,10 @@ export async function planBackupSetup(flags: BackupFlags, path: string): Promise
 const isSameFile = async (one: string, other: string): Promise<boolean> =>
   (await identify(one)) === (await identify(other))
 
-/** Quotes only what looks like a public key: people paste the private one by mistake. */
+/**
+ * Validates a recipient. Errors only quote what looks like a public key, because people paste the private one by
+ * mistake.
+ */
 function checkRecipient(text: string): void {
   if (!/^age1\w+$/.test(text))
     throw wrongUsage(
@@ -76,7 +79,7 @@ function checkRecipient(text: string): void {
   if (why !== undefined) throw wrongUsage(`--encrypt-to ${text} ${why}`)
 }
 
-/** Returns its absolute path. */
+/** Validates the path for a new age key, and returns it as an absolute path. */
 async function checkKeyFile(typed: string, store: StoreSetting, clusterFile: string): Promise<string> {
   if (typed.trim() === '' || typed === '-' || typed.endsWith('/') || /^[^/]*:/.test(typed))
     throw wrongUsage('--new-age-key takes the name of a new file on this host.', 'for example:  --new-age-key age.key')
@@ -107,8 +110,8 @@ async function generateAgeKey(path: string): Promise<NewAgeKey> {
 }
 
 /**
- * Creates the store's folder and the key, then the cluster file. If one fails, it removes what it
- * has created, so that the same command can be typed again.
+ * Creates the store's folder and the key, then the cluster file. On failure it removes what it created, so that the
+ * command can be repeated.
  * @throws DcosctlError USAGE
  */
 export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile: () => Promise<void>): Promise<void> {
@@ -122,7 +125,7 @@ export async function applyBackupSetup({ store, newKey }: BackupSetup, writeFile
     }
     if (newKey) {
       const { path, recipient, identity } = newKey
-      // In the format of age-keygen.
+      // Write the key in the format of age-keygen.
       await writeNew(path, `# created: ${new Date().toISOString()}\n# public key: ${recipient}\n${identity.reveal()}\n`)
       undo.push(() => rm(path))
       await syncFolder(dirname(path))

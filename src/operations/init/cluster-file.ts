@@ -17,12 +17,15 @@ export interface BackupSettings {
 
 interface FileOptions {
   readonly name: string | undefined
-  /** Path of the JSON schema, with which editors complete and check the file. */
+  /** The path of the JSON schema that editors use to complete and validate the file. */
   readonly schema: string
   readonly backups?: BackupSettings | undefined
 }
 
-/** Call it before asking any questions. @throws DcosctlError USAGE */
+/**
+ * Fails if the cluster file exists. Call it before asking the operator anything.
+ * @throws DcosctlError USAGE
+ */
 export function refuseExisting(path: string): void {
   if (!existsSync(path)) return
   throw wrongUsage(
@@ -52,7 +55,10 @@ export async function writeClusterFile(
   await writeNew(path, text)
 }
 
-/** Never overwrites a file, and leaves no half of one. @throws DcosctlError USAGE */
+/**
+ * Creates a private file. It never overwrites one, and never leaves a partial one.
+ * @throws DcosctlError USAGE
+ */
 export async function writeNew(path: string, text: string): Promise<void> {
   try {
     const file = await open(path, 'wx', 0o600)
@@ -108,7 +114,7 @@ function clusterFileText(
   })
 }
 
-/** Mesos' name of the cluster, with dashes for characters that are not allowed. */
+/** Returns Mesos' name for the cluster, with invalid characters replaced by dashes. */
 function nameFrom(clusterName: string | undefined): string {
   const name = (clusterName ?? '').replaceAll(/[^A-Za-z0-9.-]+/g, '-').replaceAll(/^[-.]+|[-.]+$/g, '')
   return name || 'dcos'

@@ -6,7 +6,10 @@ import { keyType, knownHostsName } from '../../clients/ssh/known-hosts.ts'
 import { fingerprint } from '../../formats/ssh-key.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
 
-/** A fingerprint confirms that one key, `yes` all of them. @throws DcosctlError REFUSED */
+/**
+ * Prompts for the host keys. Typing a fingerprint confirms that key; `yes` confirms all.
+ * @throws DcosctlError REFUSED
+ */
 export async function confirmKeys(keys: readonly OfferedKey[], say: (text: string) => void): Promise<void> {
   const state = 'No cluster file was written.'
   say('These hosts are not in your known_hosts files yet:')

@@ -1,4 +1,4 @@
-// Reads the cluster file and the known hosts from the newest backup of a signer in which both are intact.
+// Reads the cluster file and known_hosts from a signer's newest backup in which both are intact.
 import { DcosctlError } from '../../base/errors.ts'
 import { decrypterFor } from '../../cluster/config/identity-file.ts'
 import { formatDamagedObject } from '../../store/assessment.ts'
@@ -19,7 +19,7 @@ export const refuse = (
 ): DcosctlError => new DcosctlError(code, { what, state: 'Nothing was written.', next })
 
 interface Access {
-  /** A fingerprint. */
+  /** The fingerprint of the key that signed the backups. */
   readonly signer: string
   /** Path of an age identity file. */
   readonly identity: string | undefined
@@ -31,7 +31,7 @@ interface ControlFiles {
   readonly key: string
   readonly clusterFile: string
   readonly hosts: string
-  /** A sentence for each newer backup that was of no use. */
+  /** One sentence for each newer backup that couldn't be used. */
   readonly skipped: readonly string[]
 }
 
@@ -40,7 +40,10 @@ const askCluster = 'ask the cluster instead:  dcosctl init --master HOST'
 /** Enough for the known hosts of ten thousand agents. */
 const maxFileBytes = 32 * 1024 * 1024
 
-/** @throws DcosctlError, StoreError */
+/**
+ * Returns the cluster file and known_hosts of the newest usable backup.
+ * @throws DcosctlError, StoreError
+ */
 export async function readNewestIntact(store: Store, name: string, access: Access): Promise<ControlFiles> {
   const { cluster, key } = await findSigned(store, name, access.signer)
   const catalog = await openCatalog(store, cluster, { trusted: [parseSigner(key)] })
@@ -67,7 +70,7 @@ export async function readNewestIntact(store: Store, name: string, access: Acces
   throw refuse('CHECK_FAILED', [none, ...skipped.slice(0, 5)], askCluster)
 }
 
-/** A fingerprint is not the key, and a name is not the cluster's id: a signed backup has both. */
+/** Finds the signer's full public key and the cluster's id in a signed backup, given only a fingerprint and a name. */
 async function findSigned(
   store: Store,
   name: string,

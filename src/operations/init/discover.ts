@@ -23,11 +23,11 @@ import { type Access, Logins, throwFirst } from './logins.ts'
 export interface Input extends Access {
   /** The host to ask first. */
   readonly master: string
-  /** What the operator takes it for. The host decides. */
+  /** The kind of cluster that the operator expects. What actually runs on the host takes precedence. */
   readonly expected: 'dcos' | 'zookeeper'
-  /** Of ZooKeeper, if the host runs several. */
+  /** ZooKeeper's client port, to choose a server if the host runs several. */
   readonly clientPort: number | undefined
-  /** Where confirmed keys are saved. */
+  /** The known_hosts file that confirmed keys are saved to. */
   readonly newKnownHosts: string
 }
 
@@ -44,7 +44,7 @@ interface SeenNode extends Omit<FoundNode, 'name'> {
 
 export interface DiscoveredCluster {
   readonly clusterId: string
-  /** From Mesos; undefined if it has no name. */
+  /** The cluster's name in Mesos; undefined if it has none. */
   readonly clusterName: string | undefined
   readonly masters: readonly FoundNode[]
   readonly agents: readonly FoundNode[]
@@ -55,7 +55,10 @@ export interface DiscoveredCluster {
 
 const timeoutMs = 30_000
 
-/** @throws DcosctlError REFUSED if the host is neither a DC/OS master nor runs ZooKeeper, or a node can't be reached */
+/**
+ * Discovers the cluster or ensemble that a host belongs to.
+ * @throws DcosctlError REFUSED if the host is neither a DC/OS master nor runs ZooKeeper, or a node can't be reached
+ */
 export async function discover(
   input: Input,
   say: (text: string) => void,
@@ -78,7 +81,7 @@ export async function discover(
   }
 }
 
-/** Other commands, which errors usually recommend, need the file that was not written. */
+/** Removes hints to run other dcosctl commands, because they need the cluster file that was not written. */
 function withoutClusterFile(error: Error, { master, expected }: Input): Error {
   if (!(error instanceof DcosctlError)) return error
   const { code, message, state, next } = error
@@ -135,13 +138,13 @@ async function ask(hosts: Logins, as: RunAs, say: (text: string) => void): Promi
   }
 }
 
-/** Unreachable agents are left out: dcosctl finds them through Mesos, by Mesos' name. */
+/** Logs in to the agents to read their names. Unreachable ones are left out; dcosctl finds them later through Mesos. */
 async function discoverAgents(
   hosts: Logins,
   listed: readonly string[],
   say: (text: string) => void,
 ): Promise<SeenNode[]> {
-  // Of an agent that Mesos waits for, it knows only the name that the agent chose.
+  // While Mesos waits for an agent to re-register, it only knows the host name that the agent chose.
   const addresses = listed.filter(isAddress)
   if (addresses.length < listed.length)
     say(`Not added to the file, because Mesos still waits for them: ${listed.length - addresses.length}.`)
@@ -155,7 +158,7 @@ async function discoverAgents(
   }))
 }
 
-/** Only the cluster file can say where the password for sudo is, so init has to do without. */
+/** Returns `root` if sudo works without a password, else `login`. Only the cluster file can supply a password. */
 async function whoAsks(host: Host, say: (text: string) => void): Promise<Asker> {
   try {
     await host.run('true', { purpose: 'trying sudo', as: 'root', timeoutMs })
@@ -167,7 +170,7 @@ async function whoAsks(host: Host, say: (text: string) => void): Promise<Asker> 
   }
 }
 
-/** Without the domain. */
+/** Returns the host name without its domain. */
 async function hostName(host: Host): Promise<string> {
   return (await host.run('hostname -s', { purpose: 'reading its host name', as: 'login', timeoutMs })).stdout.trim()
 }

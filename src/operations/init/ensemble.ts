@@ -33,7 +33,11 @@ const timeoutMs = 30_000
 const refuse = (what: string, ...next: readonly string[]): DcosctlError =>
   new DcosctlError('REFUSED', { what, state: 'Nothing was written.', next })
 
-/** @param port which server is meant, if the first host runs several @throws DcosctlError REFUSED */
+/**
+ * Discovers all members, starting from the first host.
+ * @param port the client port of the intended server, if the first host runs several
+ * @throws DcosctlError REFUSED
+ */
 export async function discoverEnsemble(
   logins: Logins,
   as: Asker,
@@ -71,13 +75,19 @@ export async function discoverEnsemble(
   return { members, access: logins.access }
 }
 
-/** A second ensemble on the same hosts has the same ids. A restore must never reach one of its servers. */
+/**
+ * True if the server has this line's id and quorum port. A second ensemble on the same hosts has the same ids, and a
+ * restore must never touch it.
+ */
 export const isMemberOf = (
   { id, quorumPort }: ServerLine,
   { myid, servers }: Pick<ServerSetup, 'myid' | 'servers'>,
 ): boolean => myid === id && servers.some(own => own.id === id && own.quorumPort === quorumPort)
 
-/** @param usualPort decides between several that fit */
+/**
+ * Finds the matching ZooKeeper server on a host.
+ * @param defaultPort the client port to prefer if several servers match
+ */
 async function serverOn(
   host: Host,
   as: Asker,
@@ -98,7 +108,7 @@ async function serverOn(
     )
   const own = found.servers.find(({ id }) => id === found.myid)?.host
   const names = [found.clientHost, own].filter(name => name !== undefined).filter(name => !isEveryAddress(name))
-  // Behind NAT, the address that the others know is none of its own.
+  // Behind NAT, the address that the other members use is not one of the host's own.
   const candidates = [...(await Promise.all(names.map(name => addressOn(host, name)))), host.name, ...addresses].filter(
     name => isIPv4(name),
   )
@@ -131,7 +141,7 @@ function whyNoServer({ name }: Host, looked: readonly PromiseSettledResult<Serve
   )
 }
 
-/** As the member resolves it: this host may not know the name. */
+/** Resolves a name on the member itself, because this host may not know the name. */
 async function addressOn(host: Host, name: string): Promise<string> {
   if (isIPv4(name)) return name
   const { stdout } = await host.run('getent ahostsv4 -- "$1"', {
@@ -145,7 +155,7 @@ async function addressOn(host: Host, name: string): Promise<string> {
   throw refuse(`${host.name} knows no IPv4 address of the member ${name}.`)
 }
 
-/** If people log in by name, their known hosts and ~/.ssh/config go by names too. */
+/** Prefers the name if it resolves to this address here, because known_hosts and ~/.ssh/config then use names too. */
 const nameIfKnownHere = (name: string, address: string): Promise<string> =>
   lookup(name, { family: 4 }).then(
     found => (found.address === address ? name : address),

@@ -20,7 +20,7 @@ export interface RecoveryOptions {
   readonly from: string
   readonly endpoint: string | undefined
   readonly region: string | undefined
-  /** In the format of `ssh-keygen -l`. */
+  /** The signer's fingerprint, in the format of `ssh-keygen -l`. */
   readonly signer: string
   /** Path of an age identity file. */
   readonly identity: string | undefined
@@ -32,12 +32,12 @@ export interface RecoveredFiles {
   readonly knownHosts: string
   readonly backup: string
   readonly cluster: string
-  /** Newer backups that are damaged, and what to change in the file. */
+  /** Notes about newer backups that are damaged, and about what to change in the cluster file. */
   readonly notes: readonly string[]
 }
 
 /**
- * @param path of the cluster file; the known hosts go beside it
+ * Writes the recovered cluster file to `path`, and the known hosts next to it.
  * @throws DcosctlError, StoreError; then nothing was written
  */
 export async function recoverFromStore(lost: RecoveryOptions, path: string): Promise<RecoveredFiles> {
@@ -51,8 +51,8 @@ export async function recoverFromStore(lost: RecoveryOptions, path: string): Pro
 }
 
 /**
- * The cluster file of the backup with other members: they take over its id, name, stores and keys.
- * @throws as `recoverFromStore`
+ * Writes the backup's cluster file with a new ensemble's members, which take over its id, name, stores and keys.
+ * @throws the same errors as `recoverFromStore`
  */
 export async function takeOverFromStore(
   lost: RecoveryOptions,
@@ -124,7 +124,10 @@ async function clusterIn(store: Store, named: string | undefined): Promise<strin
   throw refuse('USAGE', `${store.where} has backups of ${[...names].join(', ')}.`, 'choose one:  --name CLUSTER')
 }
 
-/** Keeps comments. Lists the lost host's key, because this account has another one. */
+/**
+ * Updates the cluster file's text, keeping comments. Adds the lost host's key to `signers`, because this account has a
+ * different key.
+ */
 function withNewAccess(text: string, knownHosts: string, signer: string): string {
   const document = parseDocument(text)
   if (!isMap(document.contents)) throw refuse('CHECK_FAILED', 'The cluster file in the backup is not valid.')

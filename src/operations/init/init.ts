@@ -1,4 +1,4 @@
-// Creates the cluster file: from a master or from a backup, as the flags say.
+// Creates the cluster file from a running cluster or from a backup, depending on the flags.
 
 import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
@@ -23,7 +23,7 @@ type InitFlags = {
 
 interface Created {
   readonly text: string
-  /** The part of the text that you need to read with `--json`, too. */
+  /** The part of the text that the operator must also see with `--json`. */
   readonly notice?: string
   readonly json:
     | Awaited<ReturnType<typeof recoverFromStore>>
@@ -41,7 +41,10 @@ interface Created {
 
 const next = 'Next, check the cluster:  dcosctl check'
 
-/** @param root where dcosctl is installed */
+/**
+ * Runs `dcosctl init`.
+ * @param root the folder where dcosctl is installed
+ */
 export async function init(flags: InitFlags, root: string, say: (text: string) => void): Promise<Created> {
   const { zookeeper, master = zookeeper, name } = flags
   const path = resolve(flags.config ?? process.env.DCOSCTL_CONFIG ?? 'dcosctl.yaml')
@@ -97,7 +100,7 @@ const nameOne = () =>
     'or from a backup:  dcosctl init --from STORE --signer FINGERPRINT',
   )
 
-/** Without --signer, the key of this account must have signed. */
+/** Returns the options for `--from`. Without `--signer`, the backups must be signed with this account's key. */
 async function storeNamed({
   from,
   signer,
@@ -150,7 +153,7 @@ const createdEnsemble = (path: string, clusterId: string, { members }: Discovere
   json: { path, kind: 'zookeeper' as const, clusterId, members },
 })
 
-/** People type `core@m1`, as they do for ssh, or paste `zk1:2181,zk2:2181/solr` from a client. */
+/** Accepts `core@m1`, as for ssh, or a connection string such as `zk1:2181,zk2:2181/solr`. */
 function loginTo(master: string, { zookeeper, user, jump, identity, 'known-hosts': knownHosts }: InitFlags) {
   const at = master.lastIndexOf('@')
   const [, host = master.slice(at + 1), port] =

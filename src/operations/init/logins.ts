@@ -1,4 +1,4 @@
-// Logs in to nodes without a cluster file, and learns what that file must say about SSH.
+// Logs in to nodes without a cluster file, and works out the SSH settings for that file.
 import { appendFile } from 'node:fs/promises'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
 import { HostKeyUnknown, Unreachable } from '../../clients/ssh/errors.ts'
@@ -8,15 +8,15 @@ import { knownHostsLine } from '../../clients/ssh/known-hosts.ts'
 import { configuredFor, type NodeToReach, type SshSettings } from '../../clients/ssh/route.ts'
 import { confirmKeys } from './confirm-keys.ts'
 
-/** What goes under `ssh:`. */
+/** The settings for the `ssh:` section of the cluster file. */
 export type Access = Pick<SshSettings, 'user' | 'identities' | 'knownHosts' | 'jump'>
 
-/** Why the login failed, by node. */
+/** The login error of each node that failed. */
 type Failures = ReadonlyMap<string, unknown>
 
 export class Logins implements Hosts {
   access: Access
-  /** Its name is the host that was typed. */
+  /** The node that discovery starts from. Its name is the host that the operator typed. */
   first: NodeToReach
   readonly #newKnownHosts: string
   readonly #say: (text: string) => void
@@ -42,14 +42,17 @@ export class Logins implements Hosts {
     await Promise.all(this.#opened.map(hosts => hosts.close()))
   }
 
-  /** @param address where its services listen, once that is known */
+  /**
+   * Logs in to the first node.
+   * @param address the address that its services listen on, once that is known
+   */
   async reachFirst(address: string = this.first.address): Promise<Host> {
     this.first = { ...this.first, address }
     throwFirst(await this.#login([this.first]))
     return this.host(this.first.name)
   }
 
-  /** Their addresses are their names. */
+  /** Logs in to the other nodes, using their addresses as names, and returns the failures. */
   async reachOthers(addresses: readonly string[]): Promise<Failures> {
     const nodes = addresses.map(address => ({ name: address, host: address, address }))
     const [other] = addresses
@@ -81,7 +84,10 @@ export class Logins implements Hosts {
     }
   }
 
-  /** As `dcos node ssh --master-proxy` does. Undefined if that reaches no node either. */
+  /**
+   * Retries with the first master as a jump host, like `dcos node ssh --master-proxy`. Undefined if that reaches no
+   * node either.
+   */
   async #throughFirst(nodes: readonly NodeToReach[]): Promise<Failures | undefined> {
     const { host } = this.first
     const jump = this.access.user === undefined ? host : `${this.access.user}@${host}`
@@ -96,7 +102,11 @@ export class Logins implements Hosts {
     return failures
   }
 
-  /** The key of a host shows only after that of its jump host is trusted. @throws DcosctlError REFUSED */
+  /**
+   * Logs in, asking to confirm new host keys. It repeats, because a host's key is only seen once its jump host is
+   * trusted.
+   * @throws DcosctlError REFUSED
+   */
   async #login(nodes: readonly NodeToReach[]): Promise<Failures> {
     const hosts = openHosts({ nodes, ssh: this.#settings, pulse: defaultKeepalive, afterLogin: async () => {} })
     this.#opened.push(hosts)

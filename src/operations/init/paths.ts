@@ -5,7 +5,10 @@ import { basename, dirname } from 'node:path'
 import { because, hasCode, wrongUsage } from '../../base/errors.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 
-/** Shells leave the tilde of `--flag=~/x` as it is. @throws DcosctlError USAGE */
+/**
+ * Rejects a path that starts with `~`, which shells don't expand in `--flag=~/x`.
+ * @throws DcosctlError USAGE
+ */
 export function requireExpanded(flag: string, path: string): void {
   if (path.startsWith('~'))
     throw wrongUsage(`${flag} ${path} begins with a ~ that your shell did not expand.`, 'write the whole path')
@@ -29,7 +32,10 @@ export async function requireWritableFolder(folder: string): Promise<void> {
   if (!isFolder) throw wrongUsage(`${folder} is not a folder.`, 'choose another path')
 }
 
-/** A link counts as existing, even if it leads nowhere. @throws DcosctlError USAGE */
+/**
+ * Checks that a new file can be created at `path`. A dangling symlink counts as existing.
+ * @throws DcosctlError USAGE
+ */
 export async function requireCreatable(path: string): Promise<void> {
   await requireWritableFolder(dirname(path))
   if (await exists(path))
@@ -42,7 +48,9 @@ export const exists = (path: string): Promise<boolean> =>
     () => false,
   )
 
-/** Whether `path` is `folder` or lies below it: by its name, through links or through a bind mount. Both are absolute. */
+/**
+ * True if `path` is `folder` or inside it, by name, through symlinks or through a bind mount. Both must be absolute.
+ */
 export async function isInside(folder: string, path: string): Promise<boolean> {
   const real = await realpath(dirname(path)).catch(() => undefined)
   const places = [...ancestry(path), ...(real === undefined ? [] : ancestry(real))]
@@ -52,7 +60,7 @@ export async function isInside(folder: string, path: string): Promise<boolean> {
 const ancestry = (path: string): readonly string[] =>
   dirname(path) === path ? [path] : [path, ...ancestry(dirname(path))]
 
-/** The same for all names of one file, also if it does not exist yet. */
+/** Returns an id that is the same for all paths to one file, even if the file doesn't exist yet. */
 export async function identify(path: string): Promise<string> {
   const found = await stat(path, { bigint: true }).catch(() => undefined)
   return found ? `${found.dev}:${found.ino}` : `${await identify(dirname(path))}/${basename(path)}`

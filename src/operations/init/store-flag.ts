@@ -1,4 +1,4 @@
-// Reads where backups go from `--store`, and checks that it can be used.
+// Parses `--store`, and checks that the store can be used.
 
 import { resolve } from 'node:path'
 import { because, refused, wrongUsage } from '../../base/errors.ts'
@@ -15,7 +15,7 @@ interface Bucket {
   readonly pathStyle?: boolean
 }
 
-/** As the cluster file has it. */
+/** The `store` setting, as it appears in the cluster file. */
 export type StoreSetting = { readonly directory: string } | { readonly s3: Bucket }
 
 interface BucketFlags {
@@ -25,7 +25,10 @@ interface BucketFlags {
 
 const storeExamples = ['a folder:  --store /srv/backups', 'or a bucket:  --store s3://BUCKET/PREFIX']
 
-/** Errors quote no URL, because it may contain a password. @throws DcosctlError USAGE */
+/**
+ * Parses `--store`. Errors never quote the URL, because it may contain a password.
+ * @throws DcosctlError USAGE
+ */
 export function parseStoreFlag(text: string, flags: BucketFlags): StoreSetting {
   if (text.startsWith('s3://')) return { s3: parseBucket(text.slice('s3://'.length), flags) }
   if (text.trim() === '' || /^[^/]*:/.test(text))
@@ -62,7 +65,10 @@ function parseBucket(text: string, { endpoint, region }: BucketFlags): Bucket {
 export const formatStore = (store: StoreSetting): string =>
   'directory' in store ? store.directory : ['s3:/', store.s3.bucket, store.s3.prefix].filter(Boolean).join('/')
 
-/** Writes nothing. A folder may still be missing, but not its parent. @throws DcosctlError */
+/**
+ * Checks the store without writing to it. A folder may be missing, but its parent must exist.
+ * @throws DcosctlError
+ */
 export async function checkStore(store: StoreSetting): Promise<void> {
   if ('s3' in store) return checkBucket(store.s3)
   const { directory } = store
@@ -79,7 +85,7 @@ async function checkBucket(bucket: Bucket): Promise<void> {
   } catch (error) {
     if (!(error instanceof StoreError)) throw error
     const correct = 'check that the bucket exists, and correct --store, --region or --endpoint'
-    // Other remedies point to the cluster file, and there is none yet.
+    // The other suggestions refer to the cluster file, which doesn't exist yet.
     const hasRemedy = error.trouble === 'denied' || error.trouble === 'unreachable'
     throw refused(`${because(error)}.`, ...(hasRemedy && error.remedy ? [error.remedy] : []), correct)
   }

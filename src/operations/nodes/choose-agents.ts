@@ -1,4 +1,4 @@
-// Which agents somebody wants to drain or activate.
+// Resolves the agents that the operator wants to drain or activate.
 
 import { refused } from '../../base/errors.ts'
 import { drainsSince } from '../../clients/mesos/drain.ts'
@@ -8,7 +8,10 @@ import { restartOn } from '../../cluster/dcos/units.ts'
 import { discoverAgents, leadingMaster } from '../../cluster/discovery/mesos-leader.ts'
 import { chooseNodes } from './choose-nodes.ts'
 
-/** @throws DcosctlError USAGE, or REFUSED for a master, an agent that Mesos does not list, and a Mesos that is too old */
+/**
+ * Returns the named agents, and all others.
+ * @throws DcosctlError USAGE, or REFUSED for a master, an agent that Mesos does not list, or a Mesos that is too old
+ */
 export async function chooseAgents(world: World, names: readonly string[]) {
   const nodes = await chooseNodes(world, { names })
   const masters = masterNames(world)

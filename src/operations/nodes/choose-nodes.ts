@@ -1,4 +1,4 @@
-// Which nodes somebody means: by name, by address, or all masters or agents.
+// Resolves the nodes that the operator selects: by name, by address, or all masters or agents.
 
 import { refused, wrongUsage } from '../../base/errors.ts'
 import { requireDcos } from '../../cli/kinds.ts'
@@ -14,7 +14,10 @@ export interface ChosenNodes {
   readonly agents?: boolean
 }
 
-/** The world can reach them from now on. @throws DcosctlError USAGE where none is named, REFUSED for one that is not there */
+/**
+ * Returns the selected nodes' names, and makes the nodes reachable through the context.
+ * @throws DcosctlError USAGE if none is selected, REFUSED if one doesn't exist
+ */
 export async function chooseNodes(world: World, { names, masters, agents }: ChosenNodes): Promise<readonly NodeName[]> {
   if (agents) requireDcos(world.file, '--agents')
   if (isEnsemble(world)) return chooseMembers(world, [...names, ...(masters ? masterNames(world) : [])])
@@ -44,7 +47,7 @@ function chooseMembers(world: World, names: readonly string[]): readonly NodeNam
   return [...new Set(names.map(name => memberNamed(world, known.get(name) ?? name).name))]
 }
 
-/** Names by name and by address. */
+/** Maps the name and the address of each node in the cluster file to its name. */
 function inClusterFile(world: World): Map<string, NodeName> {
   const known = new Map<string, NodeName>()
   const agents = Object.keys(world.file.nodes)

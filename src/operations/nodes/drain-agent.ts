@@ -1,4 +1,4 @@
-// Steps that drain, deactivate and activate an agent. Mesos keeps the request, so a second one does no harm.
+// Handlers that drain, deactivate and activate an agent. Mesos remembers the request, so repeating it is safe.
 
 import { Failed } from '../../base/errors.ts'
 import type { Service } from '../../clients/http/service.ts'
@@ -48,6 +48,6 @@ function changing<A extends Change>(
   }
 }
 
-/** Undefined if Mesos does not list it. */
+/** Returns the agent's state, or undefined if Mesos doesn't list it. */
 const standingOf = async (mesos: Service, agent: string): Promise<AgentStanding | undefined> =>
   (await registeredAgents(mesos)).find(({ id }) => id === agent)?.standing

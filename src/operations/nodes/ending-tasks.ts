@@ -1,4 +1,4 @@
-// What ends when agents are drained, one after the other, and what stays elsewhere. Pure.
+// Works out which tasks end when agents are drained one at a time, and how many keep running.
 import { z } from 'zod'
 import { counted, listSome } from '../../base/text/list-some.ts'
 import type { AppOrPod } from '../../clients/marathon/apps-in-groups.ts'
@@ -7,16 +7,16 @@ import type { MesosTask } from '../../clients/mesos/tasks.ts'
 import { compareNames } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 
-/** An app, a pod, or all tasks of another framework. */
+/** The effect of a drain on one app, one pod, or all tasks of another framework. */
 export interface EndingApp {
   readonly name: string
   readonly kind: 'app' | 'pod' | 'framework'
   readonly on: readonly { readonly node: NodeName; readonly count: number }[]
-  /** On all agents of the cluster. */
+  /** The number of instances in the whole cluster. */
   readonly all: number
-  /** Its data is on the agent, so Marathon starts it nowhere else. */
+  /** True if it has a persistent volume on the agent, so Marathon can't start it elsewhere. */
   readonly isBound: boolean
-  /** How many instances should always run; 0 if nobody has said so. */
+  /** The minimum number of instances that should always run; 0 if none is configured. */
   readonly atLeast: number
 }
 
@@ -55,7 +55,7 @@ const rules = z.object({
   instances: z.number().default(1),
   upgradeStrategy: capacity,
   container: z.object({ volumes }).nullish(),
-  // Of a pod.
+  // These fields are used by pods.
   scaling: z.object({ instances: z.number().default(1) }).optional(),
   scheduling: z.object({ upgrade: capacity }).optional(),
   volumes,
@@ -67,18 +67,18 @@ function rulesOf(app: AppOrPod | undefined): Pick<EndingApp, 'isBound' | 'atLeas
   const instances = found?.scaling?.instances ?? found?.instances ?? 1
   return {
     isBound: [...(found?.container?.volumes ?? []), ...(found?.volumes ?? [])].some(({ persistent }) => persistent),
-    // 1 is Marathon's default, and no drain could keep to it.
+    // A capacity of 1 is Marathon's default and no drain can meet it, so treat it as unset.
     atLeast: share < 1 ? Math.ceil(share * instances) : 0,
   }
 }
 
-/** While the agent with most of its instances is drained. */
+/** Returns how many instances keep running while the agent with most of them is drained. */
 const left = ({ on, all }: EndingApp): number => all - Math.max(...on.map(({ count }) => count))
 
 const danger = (ending: EndingApp): number =>
   ending.isBound ? 3 : left(ending) === 0 ? 2 : left(ending) < ending.atLeast ? 1 : 0
 
-/** `/shop/web: 1 of 3 instances; 2 keep running`. */
+/** Formats a line such as `/shop/web: 1 of 3 instances; 2 keep running`. */
 export function sayEnding(ending: EndingApp): string {
   const { name, kind, on, all, isBound, atLeast } = ending
   const here = on.reduce((sum, { count }) => sum + count, 0)

@@ -1,8 +1,8 @@
-// How the output of many nodes is printed: each line after the name of its node. Pure.
+// Formats the output of `node exec`, with the node's name in front of each line.
 import { listSome } from '../../base/text/list-some.ts'
 import { type Executed, hasFailed } from './exec.ts'
 
-/** `m1: text` for each line. */
+/** Prefixes each line with the node's name, as in `m1: text`. */
 export const prefixed = (node: string, output: string): string =>
   output === ''
     ? ''
@@ -12,7 +12,7 @@ export const prefixed = (node: string, output: string): string =>
         .map(line => `${node}: ${line}\n`)
         .join('')
 
-/** Undefined where none failed. */
+/** Summarizes the nodes where the command failed; undefined if there are none. */
 export function sayFailed(all: readonly Executed[]): string | undefined {
   const failed = all.filter(hasFailed)
   if (failed.length === 0) return undefined

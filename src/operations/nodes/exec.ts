@@ -1,37 +1,37 @@
-// Runs one command on many nodes side by side.
+// Runs one command on many nodes in parallel.
 import { because } from '../../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
 import type { World } from '../../cluster/context/world.ts'
 import type { NodeName } from '../../plan/types.ts'
 
 export interface ExecOrder {
-  /** A single word is a line for the shell; several are a program and its arguments. */
+  /** A single element is a shell command line; several are a program and its arguments. */
   readonly command: readonly string[]
   readonly as: 'login' | 'root'
-  /** Seconds after which the node itself ends the command. */
+  /** The time after which the node itself kills the command. */
   readonly timeoutSeconds: number
 }
 
 export type Executed = { readonly node: NodeName } & (
   | { readonly exit: number; readonly stdout: string; readonly stderr: string; readonly timedOut: boolean }
-  /** The node could not be asked, or the answer was lost: then the command may have run. */
+  /** The node was unreachable, or its response was lost. The command may still have run. */
   | { readonly error: string }
 )
 
-/** $1 seconds, then the command. The node's own clock ends it, also if the connection is lost. */
+/** `$1` is the timeout in seconds, followed by the command. The node enforces it even if the connection is lost. */
 const script = `
 limit=$1
 shift
 [ "$#" -gt 1 ] || set -- /bin/sh -c "$1"
 exec timeout -k 5 "$limit" "$@"`
 
-/** What `timeout` exits with (coreutils): 137 where the command had to be killed. */
+/** The exit codes of coreutils' `timeout`; 137 means that the command had to be killed. */
 const timeoutExits: readonly number[] = [124, 137]
 
-/** Milliseconds for the node to end the command and say so. */
+/** Extra time for the node to kill the command and report back. */
 const graceMs = 15_000
 
-/** `told` hears of each node as soon as it is done. */
+/** Runs the command on all nodes. `onResult` is called for each node as soon as it is done. */
 export async function execOnNodes(
   { hosts }: Pick<World, 'hosts'>,
   nodes: readonly NodeName[],
@@ -69,5 +69,7 @@ async function execOn(
 
 export const hasFailed = (executed: Executed): boolean => 'error' in executed || executed.exit !== 0
 
-/** 0, or 200 and the number of nodes that failed; no other ending of dcosctl has such an exit code, nor has a signal. */
+/**
+ * Returns 0, or 200 plus the number of failed nodes (at most 254). No other dcosctl error or signal uses these codes.
+ */
 export const exitOfFailed = (failed: number): number => (failed === 0 ? 0 : 200 + Math.min(failed, 54))

@@ -1,4 +1,4 @@
-// Reads new entries of a unit from one node's journal.
+// Reads a unit's new entries from one node's systemd journal.
 import { z } from 'zod'
 import type { Host } from '../../clients/ssh/host.ts'
 import { outputOf } from '../../clients/ssh/output-of.ts'
@@ -12,21 +12,25 @@ export interface JournalEntry {
 
 export interface Read {
   readonly entries: readonly JournalEntry[]
-  /** The node's clock before it looked: every entry up to then is among them. */
+  /** The node's time just before reading. The batch has every entry up to that time. */
   readonly upTo: number
-  /** What `journalctl` takes to go on behind the last entry. */
+  /** The `journalctl` argument that continues after the last entry. */
   readonly next: string
-  /** There were more, and only the newest are here. Behind a cursor none is left out: the rest comes next time. */
+  /**
+   * True if there were too many entries and only the newest are included. Reads after a cursor drop none: the rest
+   * comes next time.
+   */
   readonly cut: boolean
 }
 
-/** Entries of one node at a time. */
+/** The most entries to read from one node at a time. */
 export const mostEntries = 20_000
 
 /**
- * $1 unit, $2 where to begin, $3 most entries. Both names are asked for: an operator may leave the prefix out.
- * systemd before 236 has no `--output-fields` and prints all of them.
- * With `--since`, `-n` keeps the oldest entries, and in systemd 219 it does not work with `--reverse`: so `head` cuts.
+ * Takes the unit, the start position and the maximum number of entries. It queries the unit with and without the
+ * prefix, which an operator may leave out. systemd before 236 has no `--output-fields` and prints all fields. With
+ * `--since`, `-n` keeps the oldest entries, and in systemd 219 it doesn't work with `--reverse`, so `head` sets the
+ * limit.
  */
 const script = `
 date +%s%6N
@@ -43,9 +47,9 @@ code=$({ { entries "$2" --reverse; echo $? >&4; } | head -n "$3" | tac >&3; } 4>
 const readTimeoutMs = 60_000
 const mostBytes = 128 * 1024 * 1024
 
-/** A text that is no UTF-8 comes as its bytes (systemd, Journal Export Formats). */
+/** A message that isn't UTF-8 arrives as an array of bytes (systemd, Journal Export Formats). */
 const message = z.union([z.string(), z.array(z.int()).transform(bytes => Buffer.from(bytes).toString('utf8'))])
-/** Up to the last one that a date can hold. */
+/** Microseconds since the epoch, up to the latest time that a Date can hold. */
 const microseconds = z.coerce.number().min(0).max(8.64e18)
 const entry = z.object({
   __REALTIME_TIMESTAMP: microseconds,
@@ -55,13 +59,16 @@ const entry = z.object({
 
 const behind = '--after-cursor='
 
-/** As long as there was no entry. */
+/** Continues from the node's time, which is needed until an entry provides a cursor. */
 const sinceClock = (microseconds: string): string => `--since=@${Math.floor(Number(microseconds) / 1e6)}`
 
-/** Where `journalctl` begins: so many seconds ago. */
+/** Returns the `journalctl` argument that starts this many seconds ago. */
 export const sinceSeconds = (seconds: number): string => `--since=-${Math.ceil(seconds)}s`
 
-/** @throws NodeError */
+/**
+ * Reads a unit's entries, starting at the `journalctl` argument `from`.
+ * @throws NodeError
+ */
 export async function readNodeJournal(host: Host, unit: string, from: string): Promise<Read> {
   const options = { args: [unit, from, String(mostEntries)], timeoutMs: readTimeoutMs, maxBytes: mostBytes }
   const read = await outputOf(host, 'reading the journal', script, { as: 'root', ...options })

@@ -1,4 +1,4 @@
-// Reads a unit's journal on many nodes, merged by time; asks again and again if it is to be followed.
+// Reads a unit's journal on many nodes, merged by time. Call it repeatedly to follow the journal.
 import { because } from '../../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
 import type { World } from '../../cluster/context/world.ts'
@@ -11,7 +11,7 @@ export interface NodeEntry extends JournalEntry {
 
 export interface Listener {
   entries(found: readonly NodeEntry[]): void
-  /** What a reader should know: a node that can't be read, or entries that were left out. */
+  /** Receives notices for the user, such as an unreadable node or dropped entries. */
   note(text: string): void
 }
 
@@ -34,7 +34,7 @@ export function mergedJournals(
     }
   }
 
-  /** Says once that a node can't be read, and once that it can again. */
+  /** Reports once when a node becomes unreadable, and once when it recovers. */
   const note = (answer: Answer) => {
     const { node } = answer
     if ('error' in answer) {
@@ -47,14 +47,15 @@ export function mergedJournals(
   }
 
   return {
-    /** Nodes that could not be read the last time. */
+    /** The nodes that could not be read in the last round. */
     get silent(): readonly NodeName[] {
       return [...silent]
     },
 
     /**
-     * Tells what is new. `more`: this is called again soon, so what came after the first node had answered waits once,
-     * until the others have told what they had at that time. Never longer: one wrong clock would hide what all others say.
+     * Emits new entries. If `more` is true, another call follows soon, so entries newer than the earliest node's answer
+     * are held back for one round to keep the order. Never longer, or one wrong clock would hide all other nodes'
+     * entries.
      */
     async read(more: boolean): Promise<void> {
       const answers = await mapParallel(nodes, nodesAtOnce, ask)
@@ -70,10 +71,10 @@ export function mergedJournals(
   }
 }
 
-/** Of one entry. A node may answer with a hundred million line ends. */
+/** Limits one entry, because a node could return a hundred million line breaks. */
 const mostLines = 1000
 
-/** `2026-11-20T02:00:00.123Z m1 text`; each further line of an entry begins in the same way. */
+/** Formats an entry as `2026-11-20T02:00:00.123Z m1 text`, with that prefix on each of its lines. */
 export function entryLines({ node, time, text }: NodeEntry): string {
   const lines = text.split('\n', mostLines + 1)
   if (lines.length > mostLines) lines[mostLines] = '… the rest of this entry is not shown'

@@ -1,4 +1,4 @@
-// How each agent stands: what Mesos lists, and those that should be there and are not.
+// Lists each agent's state: both those registered in Mesos and those that are missing.
 
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
 import { inMaintenance } from '../../clients/mesos/agents.ts'
@@ -10,7 +10,10 @@ import { compareNames } from '../../plan/facts/ranks.ts'
 import type { NodeName } from '../../plan/types.ts'
 import type { ListedNode } from './listed-node.ts'
 
-/** @throws DcosctlError REFUSED when no master leads with a recovered registry. */
+/**
+ * Returns all agents, sorted by name.
+ * @throws DcosctlError REFUSED if no master leads with a recovered registry
+ */
 export async function listAgents(world: World): Promise<readonly ListedNode[]> {
   const mesos = await leadingMesos(world)
   const [named, down, lost] = await Promise.all([discoverAgents(world), inMaintenance(mesos), unreachableAgents(world)])
@@ -26,7 +29,7 @@ export async function listAgents(world: World): Promise<readonly ListedNode[]> {
 }
 
 async function registered(world: World, { name, address, standing, used }: NamedAgent): Promise<ListedNode> {
-  // One that Mesos waits for is often down, and its login would take until the time limit.
+  // Don't log in to an inactive agent: it is often down, and the login would hang until the timeout.
   const version = standing === 'not active' ? null : ((await versionOn(world, name)) ?? null)
   return { name, address, role: 'agent', version, state: standing, leads: [], used }
 }

@@ -1,4 +1,4 @@
-// How each master stands, whatever is wrong with the others.
+// Lists each master's state, even if other masters are down.
 
 import { because } from '../../base/errors.ts'
 import type { World } from '../../cluster/context/world.ts'

@@ -1,4 +1,4 @@
-// What `dcosctl node list` knows of a node.
+// The data that `dcosctl node list` shows for a node.
 
 import type { Utilization } from '../../clients/mesos/agents.ts'
 import type { Role } from '../../plan/actions.ts'
@@ -8,15 +8,15 @@ import type { NodeName } from '../../plan/types.ts'
 
 export interface ListedNode {
   readonly name: NodeName
-  /** Null where nobody knows on which host an agent ran. */
+  /** Null if the agent's host is unknown. */
   readonly address: string | null
   readonly role: Role
-  /** Of DC/OS; null where the node can't be asked. */
+  /** The DC/OS version; null if the node can't be queried. */
   readonly version: string | null
   readonly state: AgentStanding | 'unreachable' | 'in maintenance' | 'not registered'
   readonly leads: readonly Leads[]
-  /** Of agents that are registered. */
+  /** The share of resources in use. Only set for registered agents. */
   readonly used: Utilization | null
-  /** Why a master is not active. */
+  /** The reason why a master is not active. */
   readonly reason?: string
 }

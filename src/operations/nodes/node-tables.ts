@@ -1,4 +1,4 @@
-// The tables of `dcosctl node list`. Pure.
+// Formats the tables of `dcosctl node list`.
 
 import { paint } from '../../base/text/terminal.ts'
 import { wrap } from '../../base/text/wrap.ts'

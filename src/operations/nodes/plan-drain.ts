@@ -21,11 +21,17 @@ export interface DrainFlags {
   readonly reason?: string | undefined
 }
 
-/** @throws DcosctlError USAGE or REFUSED */
+/**
+ * Returns the plan for `node drain`.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export const planDrain = async (world: World, flags: DrainFlags): Promise<DcosPlan> =>
   drainAgents(await surveyDrain(world, flags))
 
-/** @throws as `planDrain` */
+/**
+ * Collects the agents, tasks and apps that a drain affects.
+ * @throws the same errors as `planDrain`
+ */
 export async function surveyDrain(world: World, { names, grace, reason }: DrainFlags): Promise<DrainOptions> {
   const seconds = grace === undefined ? null : durationOf('grace', grace)
   const { chosen, others } = await chooseAgents(world, names)
@@ -58,7 +64,10 @@ export async function surveyDrain(world: World, { names, grace, reason }: DrainF
   }
 }
 
-/** @throws DcosctlError USAGE or REFUSED */
+/**
+ * Returns the plan for `node activate`.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export async function planActivate(world: World, names: readonly string[]): Promise<DcosPlan> {
   const { chosen } = await chooseAgents(world, names)
   const draining = chosen.find(({ standing }) => standing === 'draining')
@@ -67,7 +76,7 @@ export async function planActivate(world: World, names: readonly string[]): Prom
       `${draining.name} is still draining, and Mesos can't cancel that. Activate it when its tasks have ended.`,
       'see how far it is:  dcosctl node list',
     )
-  // Mesos notices only after minutes that a machine is off.
+  // Check over SSH, because Mesos takes minutes to notice that a machine is off.
   const silent = await mapParallel(chosen, nodesAtOnce, async ({ name }) =>
     (await versionOn(world, name)) === undefined ? [name] : [],
   )

@@ -26,7 +26,10 @@ export interface ForgetFlags {
 
 const mayReturn = 'agent-may-return'
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Returns the plan for `agent forget`.
+ * @throws DcosctlError REFUSED
+ */
 export async function planForget(world: World, id: string, flags: ForgetFlags): Promise<DcosPlan> {
   const lost = await unreachableAgents(world, flags.identity && resolve(flags.identity))
   const agent = await findAgent(world, id, lost)
@@ -59,7 +62,7 @@ export async function planForget(world: World, id: string, flags: ForgetFlags): 
 
 type AgentToForget = Pick<UnreachableAgent, 'id' | 'host'> & { readonly says: string; readonly isAwaited: boolean }
 
-/** One that Mesos calls unreachable, or that is registered and has lost its connection. */
+/** Finds an agent that Mesos lists as unreachable, or as registered but disconnected. */
 async function findAgent(
   world: World,
   id: string,
@@ -91,7 +94,7 @@ function refusal(id: string, fate: AgentFate, lost: readonly UnreachableAgent[])
   )
 }
 
-/** @throws DcosctlError REFUSED unless you accepted it */
+/** @throws DcosctlError REFUSED unless the operator passed `--accept agent-may-return` with a reason */
 function acceptance(agent: AgentToForget, why: string, { accept, reason }: ForgetFlags): Acceptance {
   if (accept?.includes(mayReturn) && reason) return { what: mayReturn, by: whoami().user, reason }
   const unknown = 'unknown' in agent.host ? ` (${agent.host.unknown})` : ''

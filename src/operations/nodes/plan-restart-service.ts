@@ -9,7 +9,10 @@ import type { OneService } from '../../plan/actions.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import { type ChosenNodes, chooseNodes } from './choose-nodes.ts'
 
-/** @throws DcosctlError USAGE or REFUSED */
+/**
+ * Returns the plan that restarts one hung service on one node.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export async function planRestartService(
   world: World,
   chosen: ChosenNodes,
@@ -20,7 +23,7 @@ export async function planRestartService(
   if (node === undefined || others.length > 0) throw wrongUsage('With --service, name one node.')
   if (masterNames(world).includes(node) === (service === 'agent'))
     throw wrongUsage(`${node} runs no ${service}.`, 'masters run zookeeper, mesos and marathon; agents run agent')
-  // Without a quorum, no run works under the lock in ZooKeeper.
+  // Ignore errors reading the lock: without a quorum, no run can be working under the lock in ZooKeeper.
   const lock = await lockHeld(world, readLockAtOnce).catch(() => undefined)
   if (lock?.driver) throw refused(`A run is at work: ${sayLock(lock)}.`, 'wait until it pauses:  dcosctl status')
   return restartService({

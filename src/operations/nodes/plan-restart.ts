@@ -1,4 +1,4 @@
-// Plans `node restart`: which nodes, in which order, and what is refused. Changes nothing.
+// Plans `node restart`: selects and orders the nodes, and refuses unsafe restarts.
 import { restart } from '../../../runbooks/restart.ts'
 import { refused, wrongUsage } from '../../base/errors.ts'
 import { mapParallel, nodesAtOnce } from '../../base/parallel.ts'
@@ -27,7 +27,10 @@ export interface RestartFlags extends ChosenNodes {
 
 const outage = 'single-master-outage'
 
-/** @throws DcosctlError USAGE or REFUSED */
+/**
+ * Returns the plan for `node restart`, without changing anything.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export async function planRestart(world: World, flags: RestartFlags, by: string): Promise<DcosPlan> {
   if (flags.service) return planRestartService(world, flags, flags.service, flags.reason)
   const reason = flags.reason ?? (flags.plan ? 'not given yet' : undefined)
@@ -64,13 +67,19 @@ export async function planRestart(world: World, flags: RestartFlags, by: string)
   return withEstimates(plan)
 }
 
-/** A restart does not help an agent that Mesos refuses. @throws DcosctlError REFUSED */
+/**
+ * A restart doesn't help an agent that Mesos rejects.
+ * @throws DcosctlError REFUSED
+ */
 async function refuseRefused(world: World, inactive: readonly NodeName[]): Promise<void> {
   const [agent] = await refusedAgents(world, inactive)
   if (agent) throw refused(`${agent.why}.`, agent.remedy)
 }
 
-/** The id that such an agent has to come back with is not known. @throws DcosctlError REFUSED */
+/**
+ * Refuses unregistered agents, because the id that they must come back with is unknown.
+ * @throws DcosctlError REFUSED
+ */
 function refuseUnregistered(chosen: ReadonlySet<NodeName>, found: readonly NodeName[]): void {
   const missing = [...chosen].find(name => !found.includes(name))
   if (missing === undefined) return
@@ -80,7 +89,10 @@ function refuseUnregistered(chosen: ReadonlySet<NodeName>, found: readonly NodeN
   )
 }
 
-/** What a node runs now, it has to run after the restart. @throws DcosctlError REFUSED for one that can't be asked */
+/**
+ * Adds each node's current version, which it must still run after the restart.
+ * @throws DcosctlError REFUSED if a node has no version or an interrupted installation
+ */
 const withVersions = <N extends { readonly name: NodeName }>(world: World, nodes: readonly N[]) =>
   mapParallel(nodes, nodesAtOnce, async (node): Promise<N & { readonly version: string }> => {
     const { version, brokenSwap } = await askNode(world, node.name)

@@ -14,7 +14,7 @@ export const restartNode: Does<'restart-node'> = {
     return step.state === 'ended' && step.exit === 0 ? 'in-place' : 'absent'
   },
 
-  /** A restart that was cut off is a failed try: the next one starts everything, whatever the first one has stopped. */
+  /** An interrupted restart counts as a failed attempt. The next one starts everything that it had stopped. */
   async perform({ node, service }, world, context) {
     const says = 'restart script'
     const ended = await scriptEnd(world, { node, script: service ? restartOne(service) : restartScript, says }, context)
@@ -31,7 +31,10 @@ const unitsOf: Readonly<Record<OneService, string>> = {
   agent: `${units.agent} ${units.publicAgent}`,
 }
 
-/** A restore may keep a stopped one stopped. The first start may fail, as below. */
+/**
+ * Restarts the unit only if it is running, because a restore may have stopped it on purpose. The first start may fail,
+ * as explained below.
+ */
 const restartOne = (service: OneService): string => `for unit in ${unitsOf[service]}; do
   case $(systemctl show -p ActiveState $unit) in *=active | *=activating) systemctl restart $unit; exit 0 ;; esac
 done
@@ -39,11 +42,11 @@ echo 'it is stopped, and does not hang'
 exit 1`
 
 /**
- * dcos/dcos: `dcos.target.wants` links what a node runs. Permanent services have `Restart=always`; what timers start has not.
- * One `systemctl restart` hands the whole of it to systemd, which starts again what it stops whatever becomes of this script.
- *
- * It fails, since the services wait for each other by failing (`ExecStartPre=ping leader.mesos`) until systemd has started
- * them often enough. So what counts is that systemd goes on; the gates check that all of them run in the end.
+ * `dcos.target.wants` links the services that a node runs (dcos/dcos). Permanent ones have `Restart=always`; those
+ * started by timers don't. A single `systemctl restart` hands the job to systemd, which restarts whatever it stops even
+ * if this script dies. That command fails, because the services wait for each other by failing (`ExecStartPre=ping
+ * leader.mesos`) until systemd has retried often enough. So the script only checks that systemd keeps trying; the gates
+ * check that all services end up running.
  */
 const restartScript = `set -eu
 units=''

@@ -1,4 +1,4 @@
-// `node trust`: compares a node's new host key with what a person knows of it, and only then saves it.
+// `node trust`: saves a node's new host key, but only if it matches the fingerprint that the operator supplies.
 import { refused } from '../../base/errors.ts'
 import { askPerson } from '../../cli/ask-person.ts'
 import { HostKeyChanged, showHostKeys } from '../../clients/ssh/errors.ts'
@@ -10,11 +10,14 @@ import { chooseNodes } from './choose-nodes.ts'
 
 export interface TrustedKey {
   readonly node: string
-  /** Null if its key has not changed. */
+  /** The saved key, or null if the node's key has not changed. */
   readonly saved: { readonly fingerprint: string; readonly file: string } | null
 }
 
-/** Nothing is sent to the machine before that. @throws DcosctlError REFUSED */
+/**
+ * Verifies and saves a changed host key. Nothing is sent to the machine until then.
+ * @throws DcosctlError REFUSED
+ */
 export async function trustNode(world: World, name: string, given: string | undefined): Promise<TrustedKey> {
   const [node = name] = name === bootstrapName ? [] : await chooseNodes(world, { names: [name] })
   const offered = await world.hosts.host(node).then(
@@ -43,7 +46,7 @@ export async function trustNode(world: World, name: string, given: string | unde
   return { node, saved: { fingerprint: fingerprint(offered.key), file: offered.file } }
 }
 
-/** As ssh-keygen prints it: `ED25519`. */
+/** Returns the key type as ssh-keygen prints it, such as `ED25519`. */
 const keyName = (key: Buffer): string =>
   keyType(key.toString('base64'))
     .replace(/^ssh-|-sha2.*/, '')

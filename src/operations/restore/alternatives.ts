@@ -1,4 +1,4 @@
-// Finds what can be restored instead of a backup that can't: its copy in another store, or another backup.
+// Finds alternatives to a backup that can't be restored: its copy in another store, or another backup.
 import { because } from '../../base/errors.ts'
 import { quoteIfNeeded } from '../../clients/ssh/quote.ts'
 import { adviceFor, inStore, storeNameOf, storeNames, withStoreTimeLimit } from '../../cluster/context/stores.ts'
@@ -32,12 +32,15 @@ interface Candidate {
 interface Found {
   readonly store: string
   readonly hasCopy: boolean
-  /** Its newest good backup that fits, and a newer one that is not good, but fits. */
+  /** The store's newest suitable good backup, and a newer suitable one that is flawed. */
   readonly candidates: readonly Candidate[]
   readonly trouble?: string
 }
 
-/** Advice, the best first. It names only what a store was seen to have. @param damaged as in `suggestAnother` */
+/**
+ * Returns suggestions, best first. It only names backups that it has seen in a store.
+ * @param damaged the name of the backup that turned out to be damaged
+ */
 export async function findAlternatives(world: World, asked: Asked, damaged?: string): Promise<readonly string[]> {
   const { what } = parseOnly(asked.only)
   const running = await versionsNow(world)
@@ -54,7 +57,7 @@ export async function findAlternatives(world: World, asked: Asked, damaged?: str
       ),
     ),
   )
-  // Of the same backup, the one in the store in use comes first.
+  // The sort is stable, so among copies of one backup the current store's comes first.
   const all = found.flatMap(one => one.candidates).toSorted((a, b) => oldestFirst(b.backup, a.backup))
   const good = all.find(({ backup }) => !backup.problem)
   const flawed = all.find(({ backup }) => backup.problem && (!good || oldestFirst(backup, good.backup) > 0))
@@ -87,7 +90,7 @@ async function searchStore(world: World, search: Search, isOther: boolean): Prom
   }
 }
 
-/** Reads the bytes: a listing does not show that some were changed. */
+/** Reads the copy's bytes, because a listing doesn't reveal corruption. */
 async function hasIntactCopy(world: World, catalog: Catalog, { what, failed, fits }: Search): Promise<boolean> {
   const copy = failed === undefined ? undefined : await catalog.get(failed)
   if (copy?.is !== 'whole' || !fits(copy)) return false
@@ -95,7 +98,7 @@ async function hasIntactCopy(world: World, catalog: Catalog, { what, failed, fit
   return (await damagedAmong(await world.store(), world.file.cluster.name, copy.manifest, needed)).length === 0
 }
 
-/** Without `--at`, because another backup has other states. */
+/** Leaves out `--at`, because another backup covers other states. */
 function commandFor({ only, into, how, identity }: Asked, backup: string): string {
   const flags = [
     `--only ${quoteIfNeeded(only)}`,

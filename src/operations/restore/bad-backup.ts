@@ -20,8 +20,8 @@ import { parseOnly } from './options.ts'
 type Asked = Extract<MadeFrom, { command: 'restore' }>
 
 /**
- * Damaged bytes fail wherever they are used first, with an error of that place. So read the objects
- * again, and report damage if there is any.
+ * Re-reads the backup's objects, and reports damage if there is any. Otherwise corruption shows up as an unrelated
+ * error wherever the bytes are first used.
  */
 export async function explainFailure(world: World, asked: Asked, backup: Manifest, error: unknown): Promise<unknown> {
   if (!mayBeDamage(error)) return error
@@ -40,8 +40,8 @@ const damageError = ({ backup }: Manifest, damaged: readonly DamagedObject[], ca
   })
 
 /**
- * Notes for the plan. A failed verification does not refuse: the object may have been repaired since, and the restore
- * checks every byte that it reads. A key that may not list the store must still restore.
+ * Returns warnings for the plan. A failed verification only warns: the object may have been repaired since, and the
+ * restore checks every byte that it reads. A key that may not list the store can still restore.
  * @throws DcosctlError REFUSED if the store has lost what this restore needs
  */
 export async function requireRestorable(world: World, asked: Asked, backup: Manifest): Promise<readonly string[]> {
@@ -52,10 +52,10 @@ export async function requireRestorable(world: World, asked: Asked, backup: Mani
   const { what } = parseOnly(asked.only)
   const needed = objectsFor(backup, what).map(({ name }) => name)
   const lost = entry.lost.filter(({ object }) => needed.includes(object))
-  // Of several copies of the replicated logs, one is enough.
+  // Refuse only if all needed objects are lost: one copy of the replicated logs is enough.
   if (lost.length > 0 && lost.length === needed.length)
     throw await suggestAnother(world, asked, damageError(backup, lost), backup.backup)
-  // Trouble with another backup must not stop the restore of this one.
+  // A problem with another backup must not stop the restore of this one.
   const losses = await ifThere(
     findLossesBefore(catalog, entry, world.file.checks.limits),
     error => error instanceof StoreError,
@@ -70,7 +70,7 @@ export async function requireRestorable(world: World, asked: Asked, backup: Mani
   )
 }
 
-/** Errors of the cluster have types of their own. */
+/** True if the error could come from a damaged backup. Cluster errors have their own types. */
 function mayBeDamage(error: unknown): boolean {
   if (error instanceof WrongIdentity) return true
   if (error instanceof StoreError) return error.trouble === 'not-found' || error.trouble === 'damaged'
@@ -78,7 +78,10 @@ function mayBeDamage(error: unknown): boolean {
   return !(error instanceof Error && toOperatorError(error) instanceof DcosctlError)
 }
 
-/** Adds what you can restore instead. @param damaged the backup that has turned out to be */
+/**
+ * Returns the error with suggestions of other backups to restore.
+ * @param damaged the name of the backup that turned out to be damaged
+ */
 export async function suggestAnother(
   world: World,
   asked: Asked,

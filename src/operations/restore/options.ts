@@ -5,7 +5,7 @@ import type { DcosPlan } from '../../plan/dcos-plan.ts'
 import type { Acceptance, RestoreMode } from '../../plan/types.ts'
 import type { Manifest } from '../../store/manifest.ts'
 
-/** `--only`. */
+/** The part of a backup to restore, as given by `--only`. */
 export type Only =
   | { readonly what: 'zookeeper' }
   | { readonly what: 'path'; readonly path: string }
@@ -15,19 +15,19 @@ export type Only =
 
 export interface RestoreOptions {
   readonly only: Only
-  /** Inside the backup's logs: a zxid, or a time by the leader's clock. */
+  /** The point to restore to, within the backup's logs: a zxid, or a time on the leader's clock. */
   readonly at: { readonly zxid: bigint } | { readonly time: Date } | undefined
-  /** Another place for a subtree. */
+  /** Restores a subtree to this path instead of its original one. */
   readonly into: string | undefined
   readonly how: RestoreMode
-  /** A master that lost its data and gets it from the others. */
+  /** The master to rebuild from the other masters, after it lost its data. */
   readonly node: string | undefined
   /** Path of an age identity file. */
   readonly identity: string | undefined
   readonly accepted: readonly Acceptance[]
 }
 
-/** @throws DcosctlError USAGE */
+/** @throws DcosctlError USAGE for an unknown value */
 export function parseOnly(word: string): Only {
   if (word === 'zookeeper' || word === 'replicated-log' || word === 'metronome') return { what: word }
   if (word === 'marathon') return { what: 'marathon', group: '/' }
@@ -40,7 +40,10 @@ export function parseOnly(word: string): Only {
   )
 }
 
-/** @throws DcosctlError USAGE */
+/**
+ * Parses a zxid or a time.
+ * @throws DcosctlError USAGE for anything else
+ */
 export function parseAt(word: string): NonNullable<RestoreOptions['at']> {
   if (/^0x[0-9a-f]{1,16}$/i.test(word)) return { zxid: BigInt(word) }
   const time = new Date(word)
@@ -52,7 +55,10 @@ export function parseAt(word: string): NonNullable<RestoreOptions['at']> {
   )
 }
 
-/** Changes nothing. The plan's notes are the preview. @throws DcosctlError USAGE or REFUSED */
+/**
+ * Plans one kind of restore without changing anything. The plan's notes are the preview.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export type Planner = (world: World, backup: Manifest, options: RestoreOptions) => Promise<DcosPlan>
 
 /** Refuses options that do not apply to this kind of restore. @throws DcosctlError USAGE */

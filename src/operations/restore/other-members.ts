@@ -1,4 +1,4 @@
-// Makes a restore stand out whose backup was taken from other machines than it restores into. Pure.
+// Warns when a backup is restored to other machines than it was taken from.
 
 import type { ClusterFile } from '../../cluster/config/schema.ts'
 import type { DcosPlan } from '../../plan/dcos-plan.ts'
@@ -26,7 +26,7 @@ export function withBothEnsembles(plan: DcosPlan, backup: Manifest, file: Cluste
       title: 'The backup is from other members',
       lines: [`taken from: ${say(membersIn(backup)) || 'DC/OS'}`, `restored into: ${say(file.masters)}`],
     },
-    // Both ensembles have one name, so that they share their backups.
+    // The name alone can't confirm the target: both ensembles have the same one, so that they share backups.
     confirmWith: `${file.cluster.name}@${file.masters[0]?.name}`,
   }
 }

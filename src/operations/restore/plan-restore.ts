@@ -43,7 +43,10 @@ export interface RestoreFlags {
   readonly reason?: string | undefined
 }
 
-/** @throws DcosctlError USAGE, REFUSED, CHECK_FAILED */
+/**
+ * Returns the plan for the command line's flags.
+ * @throws DcosctlError USAGE, REFUSED, CHECK_FAILED
+ */
 export async function planRestore(world: World, named: string | undefined, flags: RestoreFlags): Promise<DcosPlan> {
   if (flags.only === undefined) {
     throw wrongUsage(
@@ -73,7 +76,10 @@ export async function planRestore(world: World, named: string | undefined, flags
   )
 }
 
-/** @throws as `planRestore` */
+/**
+ * Returns the plan for a request as it is recorded in a saved plan.
+ * @throws the same errors as `planRestore`
+ */
 export async function planRestoreFrom(
   opened: World,
   from: Extract<MadeFrom, { command: 'restore' }>,

@@ -14,7 +14,10 @@ const rebuilds: { readonly [W in Only['what']]?: Rebuild } = {
   'replicated-log': planRebuiltLogs,
 }
 
-/** Undefined if a backup is needed. @throws DcosctlError USAGE, REFUSED */
+/**
+ * Returns the plan for `--node`, or undefined if this restore needs a backup.
+ * @throws DcosctlError USAGE, REFUSED
+ */
 export async function planRebuild(
   world: World,
   named: string | null,

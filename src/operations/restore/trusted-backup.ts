@@ -9,14 +9,16 @@ import { type Signed, saySigned, whoSigned } from '../../store/signed.ts'
 import { acceptUnhealthyMaster } from './zookeeper/who-can-fill.ts'
 
 interface Risk {
-  /** The value of `--accept`. */
+  /** The `--accept` value that accepts this risk. */
   readonly accept: string
   readonly says: string
 }
 
 const acceptable = ['unsigned-backup', 'unknown-signer', 'bad-signature', 'plain-backup', acceptUnhealthyMaster]
 
-/** Undefined if all of them exist. Others have no effect; 0.1.0 took them without a word. */
+/**
+ * Returns a warning about unknown `--accept` values, or undefined. They have no effect; 0.1.0 accepted them silently.
+ */
 export function sayUnknownRisks(accept: readonly string[]): string | undefined {
   const unknown = accept.filter(name => !acceptable.includes(name))
   if (unknown.length === 0) return undefined
@@ -25,11 +27,14 @@ export function sayUnknownRisks(accept: readonly string[]): string | undefined {
 
 interface Trusted {
   readonly manifest: Manifest
-  /** Only what this backup really lacks goes into the plan. */
+  /** The acceptances for the plan: only those for risks that this backup really has. */
   readonly accepted: readonly Acceptance[]
 }
 
-/** @throws DcosctlError CHECK_FAILED if it can't be read, REFUSED if you must accept a risk */
+/**
+ * Reads the backup's manifest, and checks its signature and encryption.
+ * @throws DcosctlError CHECK_FAILED if it can't be read, REFUSED if a risk has not been accepted
+ */
 export async function trustedBackup(world: World, named: string, accepted: readonly Acceptance[]): Promise<Trusted> {
   const { cluster } = world.file
   const store = await world.store()

@@ -9,11 +9,14 @@ import { fitsVersion } from '../../store/restorable.ts'
 
 export interface Versions {
   readonly now: string
-  /** Undefined if the backup does not say. */
+  /** The DC/OS version that the backup was taken from; undefined if it doesn't say. */
   readonly taken: string | undefined
 }
 
-/** @throws DcosctlError REFUSED if masters can't be asked, differ, or differ from the backup */
+/**
+ * Returns the DC/OS versions of the masters and of the backup.
+ * @throws DcosctlError REFUSED if masters can't be queried, differ from each other, or differ from the backup
+ */
 export async function versionsOf(world: World, backup: Manifest, identity: string | undefined): Promise<Versions> {
   const [now, taken] = await Promise.all([versionOfMasters(world), versionsOfBackup(world, backup, identity)])
   const verdict = fitsVersion([now], taken)
@@ -25,7 +28,10 @@ export async function versionsOf(world: World, backup: Manifest, identity: strin
   )
 }
 
-/** @throws DcosctlError REFUSED if one can't be asked, or they differ */
+/**
+ * Returns the DC/OS version that all masters run.
+ * @throws DcosctlError REFUSED if one can't be queried, or they differ
+ */
 export async function versionOfMasters(world: World): Promise<string> {
   const said = await Promise.all(
     masterNames(world).map(async node => ({ node, version: (await askNode(world, node)).version })),

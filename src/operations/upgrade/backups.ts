@@ -29,7 +29,7 @@ import { backupProblem } from '../../store/newest-good.ts'
 import { type Store, StoreError } from '../../store/store.ts'
 
 export const takeSecondBackup: Does<'take-second-backup'> = {
-  // One that is there still has to be checked.
+  // A backup that already exists still has to be verified, so it is never `in-place`.
   async look(action, world, context) {
     const name = recordedName(context, context.part)
     if (name === undefined) return 'absent'
@@ -44,7 +44,7 @@ export const takeSecondBackup: Does<'take-second-backup'> = {
       const seen = await seekBackup(places, earlier)
       const kept = seen.find(isCommitted)
       if (kept) return checkBackup(world, await kept.place.store(), earlier)
-      // What can't be deleted now is left to prune.
+      // Ignore failures: prune deletes these leftovers later.
       for (const { place } of seen.filter(({ found }) => found))
         await deleteLeftover(await place.store(), backupFolder(world.file.cluster, earlier)).catch(() => {})
     }
@@ -68,7 +68,7 @@ export const takeSecondBackup: Does<'take-second-backup'> = {
 
 const isCopy = (action: ActionData): action is ActionOf<'copy-backup'> => action.do === 'copy-backup'
 
-/** The planned store, then those that the plan copies this backup to. */
+/** Returns a context for the planned store, then one for each store that the plan copies this backup to. */
 function listPlaces(world: World, { store }: ActionOf<'take-second-backup'>, context: StepContext): readonly World[] {
   const copies = (context.planned?.() ?? [])
     .filter(isCopy)
@@ -76,11 +76,11 @@ function listPlaces(world: World, { store }: ActionOf<'take-second-backup'>, con
   return [{ ...world, store: () => plannedStore(world, store) }, ...inStores(world, copies)]
 }
 
-/** Leaves out those that the cluster file no longer has. */
+/** Returns a context for each named store, skipping those that are no longer in the cluster file. */
 const inStores = (world: World, names: readonly string[]): readonly World[] =>
   names.filter(name => copyNames(world).includes(name)).map(name => inStore(world, name))
 
-/** Each try has a new name, so no two stores have different backups of one name. */
+/** Each attempt uses a new name, so two stores never hold different backups with the same name. */
 async function takeIn(world: World, action: ActionOf<'take-second-backup'>, context: StepContext): Promise<string> {
   const store = await world.store()
   const planned = await planNow(world, { ...action, store: store.where })
@@ -91,20 +91,20 @@ async function takeIn(world: World, action: ActionOf<'take-second-backup'>, cont
   return checkBackup(world, store, name)
 }
 
-/** A journal is data, and the name becomes a path in the store. */
+/** Validates the name from the journal, because it becomes a path in the store. */
 const recordedName = (context: StepContext, part: PartId): string | undefined =>
   runName.optional().parse(context.nameOf?.(part))
 
 interface Sighting {
   readonly place: World
-  /** Missing if the store fails. */
+  /** The result of reading the manifest; missing if the store failed. */
   readonly found?: Awaited<ReturnType<typeof readManifest>>
   readonly error?: StoreError
 }
 
 const isCommitted = ({ found }: Sighting): boolean => found !== undefined && ('manifest' in found || !found.missing)
 
-/** Asks one store after the other, until one has it. */
+/** Looks in one store after the other, until one has the backup. */
 async function seekBackup(places: readonly World[], name: string): Promise<readonly Sighting[]> {
   const seen: Sighting[] = []
   for (const place of places) {
@@ -119,7 +119,10 @@ async function seekBackup(places: readonly World[], name: string): Promise<reado
   return seen
 }
 
-/** As `dcosctl backup` would now: leaders have moved, and the new version may have more to back up. */
+/**
+ * Plans the backup again, as `dcosctl backup` would now: leaders have moved, and the new version may have more to back
+ * up.
+ */
 async function planNow(world: World, { store, encryption }: ActionOf<'take-second-backup'>) {
   const { stages } = await planOfWay(world, { store, encryption, mayLack: true }, {}, whoami().user)
   const [action] = stages
@@ -129,7 +132,10 @@ async function planNow(world: World, { store, encryption }: ActionOf<'take-secon
   return action
 }
 
-/** Returns the evidence. @throws Failed unless this very backup is good and complete */
+/**
+ * Returns a summary for the journal.
+ * @throws Failed unless this specific backup is good and complete
+ */
 async function checkBackup(world: World, store: Store, name: string): Promise<string> {
   const catalog = await catalogOf({ ...world, store: async () => store }, { now: await backupTime(world) })
   const entry = await catalog.get(name)
@@ -141,7 +147,7 @@ async function checkBackup(world: World, store: Store, name: string): Promise<st
 }
 
 export const copyBackupOfRun: Does<'copy-backup'> = {
-  // Copying leaves out a store that has the backup.
+  // It is safe to repeat, because copying skips stores that already have the backup.
   look: async () => 'absent',
 
   async perform({ to, takenBy }, world, context) {
@@ -165,7 +171,7 @@ export const copyBackupOfRun: Does<'copy-backup'> = {
   },
 }
 
-/** It has failed a moment ago, so it must pass its test first. */
+/** The main store failed a moment ago, so test it before copying. */
 async function copyToMain(source: World, manifest: Manifest): Promise<readonly CopyResult[]> {
   const error = await testStore(inStore(source, mainStore))
   return error
@@ -173,5 +179,5 @@ async function copyToMain(source: World, manifest: Manifest): Promise<readonly C
     : copyNewBackup(source, manifest, [mainStore])
 }
 
-/** The step that failed to take it has its own warning. */
+/** This is not an error: the step that failed to take the backup has already warned. */
 const noBackup = 'there is no backup to copy'

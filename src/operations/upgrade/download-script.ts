@@ -6,8 +6,8 @@ import type { UpgradeScript } from '../../plan/actions.ts'
 export const downloadedScript = '"$folder/dcos_node_upgrade.sh"'
 
 /**
- * Shell lines that need `$folder`, and exit if they fail. The plan pins the digest; until it is
- * known, nobody may fill the disk (blocks of 512 bytes).
+ * Returns shell lines that download and verify the script, and exit on failure. They need `$folder`. `ulimit` (in
+ * 512-byte blocks) keeps an unverified download from filling the disk.
  */
 export const downloadScript = ({ url, sha256 }: UpgradeScript): string => `
 (ulimit -f 32768 && exec curl -fsSL --retry 5 --retry-delay 2 --max-time 300 -o ${downloadedScript} ${quote(url)}) || {

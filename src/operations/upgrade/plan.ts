@@ -30,11 +30,14 @@ import { accepting, checkPath, type RiskFlags } from './risks.ts'
 export interface UpgradeFlags extends RiskFlags {
   readonly to?: string | undefined
   readonly scriptUrl?: string | undefined
-  /** Leaves the bootstrap host as it is. */
+  /** Skips the final step that serves the new bundle, so the bootstrap host is not touched. */
   readonly withoutBundle?: boolean
 }
 
-/** @throws DcosctlError USAGE or REFUSED */
+/**
+ * Returns the plan for `dcosctl upgrade`.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export async function planUpgrade(world: World, flags: UpgradeFlags, by: string): Promise<DcosPlan> {
   const { file } = world
   const url = scriptUrlOf(world, flags)
@@ -68,7 +71,11 @@ async function findUnreachableIds(world: World): Promise<Baseline['unreachable']
   return (await registryOf(await leadingMesos(world))).unreachable.map(({ id, since }) => ({ id, since }))
 }
 
-/** Asks little, so that a node with a problem is a finding of the rehearsal. @throws DcosctlError USAGE or REFUSED */
+/**
+ * Plans `upgrade --rehearse`. It queries little, so that a broken node shows up in the rehearsal instead of failing the
+ * planning.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export async function planRehearsal(world: World, flags: UpgradeFlags): Promise<DcosPlan> {
   const url = scriptUrlOf(world, flags)
   if (!webUrl.safeParse(url).success) throw wrongUsage(`${withoutCredentials(url)} is not an http or https URL.`)
@@ -101,7 +108,7 @@ function scriptUrlOf({ file }: World, flags: UpgradeFlags): string {
   )
 }
 
-/** `to`: the version that it has to install, if the operator named one. */
+/** Downloads the upgrade script and reads its versions. `to` is the version that the operator expects, if any. */
 async function readScript(world: World, node: string, url: string, to: string | undefined): Promise<UpgradeScript> {
   let text: string
   try {

@@ -6,11 +6,14 @@ import type { Acceptance } from '../../plan/types.ts'
 export interface RiskFlags {
   readonly accept?: readonly string[] | undefined
   readonly reason?: string | undefined
-  /** From a saved plan, with its reasons. */
+  /** Risks that were already accepted in a saved plan, with their reasons. */
   readonly accepted?: readonly Acceptance[] | undefined
 }
 
-/** @throws DcosctlError REFUSED with `refusal` and what to do `instead`, unless the risk is accepted */
+/**
+ * Returns the operator's acceptance of the risk `what`.
+ * @throws DcosctlError REFUSED with `refusal` and the alternatives in `instead`, if it was not accepted
+ */
 export type Accept = (what: string, refusal: string, ...instead: readonly string[]) => Acceptance
 
 export const accepting =
@@ -23,7 +26,10 @@ export const accepting =
     throw refused(refusal, ...instead, `${how}:  --accept ${what} --reason '…'`)
   }
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Checks that the upgrade path is documented, or that the operator accepted the risk.
+ * @throws DcosctlError REFUSED
+ */
 export function checkPath(from: string, to: string, accept: Accept): readonly Acceptance[] {
   const path = upgradePath(from, to)
   if (path.path === 'documented') return []

@@ -24,7 +24,7 @@ export const upgradeNode: Does<'upgrade-node'> = {
     if (step.state === 'unclear') return step
     const said = await askNode(world, node)
     if (said.brokenSwap) return { unclear: brokenSwap(node, said.brokenSwap), canRepair: true }
-    // A boot finishes the installation, but starts nothing.
+    // A reboot finishes an interrupted installation, but doesn't start the services.
     if (isInstalled(said, script)) return said.isStopped ? 'absent' : 'in-place'
     if (said.version === script.from) return 'absent'
     return { unclear: `${node} runs ${said.version ?? 'an unknown version'}, neither ${script.from} nor ${script.to}` }
@@ -63,7 +63,7 @@ export const upgradeNode: Does<'upgrade-node'> = {
 const isInstalled = ({ version, packages }: NodeStatus, script: ActionOf<'upgrade-node'>['script']): boolean =>
   version === script.to && (script.packages === undefined || packages === script.packages)
 
-/** Starts what pkgpanda has stopped. Its recovery at boot does not. */
+/** Starts the services that pkgpanda stopped. Its recovery at boot doesn't start them. */
 const startAgain = (world: World, node: string): Promise<string> =>
   askAsRoot(world, node, startServices, { purpose: 'starting its services', timeoutMs: 60_000 })
 
@@ -93,8 +93,9 @@ const brokenSwap = (node: string, sign: string): string =>
 type Script = ActionOf<'upgrade-node'>['script']
 
 /**
- * After an installation that was cut off. If nothing was moved, the upgrade script can run again: pkgpanda begins from the
- * beginning. Its checks would fail, since the services are stopped. Otherwise, what is left to move is moved.
+ * Returns the script that repairs an interrupted installation. If nothing was moved yet, it reruns the upgrade script
+ * (pkgpanda starts over) without its checks, which would fail while the services are stopped. Otherwise it finishes the
+ * remaining moves.
  */
 const repairScript = (role: Role, script: Script): string => `${swapFunctions}
 if isTorn && ! isUnmoved; then
@@ -103,7 +104,7 @@ if isTorn && ! isUnmoved; then
 fi
 ${nodeScript(role, script, '--skip-checks')}`
 
-/** Run by root on the node. */
+/** Returns the script that root runs on the node to download and run the upgrade script. */
 function nodeScript(role: Role, script: Script, flags = ''): string {
   return `set -eu
 umask 022

@@ -1,11 +1,11 @@
-// How an agent stands with Mesos, and whether somebody wanted it so.
+// The status of an agent in Mesos, and whether an operator caused it.
 
 import { listSome } from '../../base/text/list-some.ts'
 import type { NodeName } from '../types.ts'
 
 /**
- * `not active`: it is stopped, or has lost its connection; Mesos still waits for it. The last three are an operator's
- * doing: it gets no new tasks, and Mesos doesn't say whether it runs.
+ * `not active` means that the agent is stopped or disconnected, and Mesos still waits for it. The last three are set by
+ * an operator: the agent gets no new tasks, and Mesos doesn't say whether it is running.
  */
 export type AgentStanding = 'active' | 'not active' | 'draining' | 'drained' | 'deactivated'
 
@@ -15,6 +15,6 @@ interface Standing {
 
 export const isDeactivated = ({ standing }: Standing): boolean => standing !== 'active' && standing !== 'not active'
 
-/** `a3 drained, a7 deactivated`; empty if there are none. */
+/** Returns text like `a3 drained, a7 deactivated`, or an empty string if there are none. */
 export const sayDeactivated = (agents: readonly (Standing & { readonly name: NodeName })[]): string =>
   listSome(agents.filter(isDeactivated).map(({ name, standing }) => `${name} ${standing}`))

@@ -17,11 +17,11 @@ export interface CountSample {
 /** The answers of all members to one `srvr` each. */
 export type CountRound = readonly CountSample[]
 
-/** Two members differ if so many rounds say so, and none says otherwise. */
+/** Two members count as different if this many rounds show a difference and none shows equal counts. */
 const minSightings = 4
 
 export interface CountComparison extends MemberComparison {
-  /** A difference was seen, whether or not it is confirmed. */
+  /** True if any difference was seen, even an unconfirmed one. */
   readonly isSuspicious: boolean
 }
 

@@ -1,14 +1,17 @@
-// Sorts things so that each comes after what it depends on.
+// Sorts items so that each comes after its dependencies.
 
 export interface Dependent {
   readonly id: string
-  /** Ids, or prefixes of ids: `/shop` is also everything below it, `/shop/` only that. Unknown ids are ignored. */
+  /**
+   * Ids or id prefixes: `/shop` includes everything below it, and `/shop/` means only what is below it. Unknown ids are
+   * ignored.
+   */
   readonly dependsOn: readonly string[]
 }
 
 /**
- * Otherwise keeps the order given. A cycle is cut where it is met: Marathon has an order of its
- * own. `all` also has those through which things depend on each other.
+ * Keeps the given order where it can. A cycle is broken where it is first met, since Marathon applies its own order.
+ * `all` may add items that only link dependencies.
  */
 export function dependenciesFirst<T extends Dependent>(things: readonly T[], all = things): readonly T[] {
   const done: T[] = []

@@ -1,4 +1,4 @@
-// What a survey found in a cluster. Runbooks get nothing else but options.
+// The facts that discovery collects about a cluster. Runbooks get only these and their options.
 
 import type { Holder } from '../backup-objects.ts'
 import type { AppBaseline } from '../checks.ts'
@@ -7,12 +7,12 @@ import type { AgentStanding } from './agent-standing.ts'
 import type { ScheduledReboot } from './scheduled-reboot.ts'
 import type { UnavailableMaster } from './unavailable-master.ts'
 
-/** Services whose leader can be on a master. Each has a leader of its own. */
+/** The services that elect a leader among the masters, each independently. */
 export type Leads = 'zookeeper' | 'mesos' | 'marathon'
 
 interface NodeFacts {
   readonly name: NodeName
-  /** Undefined where a package swap was interrupted. */
+  /** The DC/OS version, or undefined if a package swap was interrupted. */
   readonly version: string | undefined
 }
 
@@ -30,14 +30,14 @@ export interface AgentFacts extends NodeFacts {
 /** Parts of DC/OS that a cluster may lack. */
 export type Optional = Exclude<Holder, 'mesos' | 'marathon'>
 
-/** What a backup does not hold, and why. */
+/** A component that a backup does not contain, and the reason. */
 export interface Absent {
   readonly what: string
   readonly why: string
 }
 
 export interface Holdings {
-  /** The node that each is read from. What this cluster lacks is missing here. */
+  /** The node to read each component from. Components that this cluster lacks have no entry. */
   readonly from: { readonly [W in Optional]?: NodeName }
   readonly absent: readonly Absent[]
 }
@@ -46,21 +46,21 @@ export type FactsOfMasters = Omit<Facts, 'agents'>
 
 export interface Facts {
   readonly cluster: { readonly name: string; readonly id: string }
-  /** In the order of the cluster file. */
+  /** The masters, in the order of the cluster file. */
   readonly masters: readonly MasterFacts[]
-  /** By name. */
+  /** The agents, sorted by name. */
   readonly agents: readonly AgentFacts[]
   readonly marathon: {
     readonly frameworkId: string | null
     readonly apps: readonly AppBaseline[]
-    /** Installed from DC/OS' catalog: `kafka 2.10.0-5.0.0`. */
+    /** The packages installed from the DC/OS catalog, such as `kafka 2.10.0-5.0.0`. */
     readonly packages: readonly string[]
   }
   readonly holds: Holdings
 }
 
 export interface EnsembleFacts extends Pick<Facts, 'cluster'> {
-  /** The members that serve, the best source of a backup first. */
+  /** The best member to back up from. `orElse` lists the other serving members, best first. */
   readonly from: NodeName
   readonly orElse: readonly NodeName[]
   readonly unavailable: readonly UnavailableMaster[]

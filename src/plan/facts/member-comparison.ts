@@ -1,11 +1,11 @@
-// Whether ZooKeeper's members have the same data, and which of them have that of the majority.
+// The result of comparing ZooKeeper's members: whether they have the same data, and which agree with the majority.
 
 import { listAll } from '../../base/text/list-some.ts'
 import type { NodeName } from '../types.ts'
 import { majorityOf } from './zookeeper-members.ts'
 
 export interface MemberGroup {
-  /** They have the same data. */
+  /** Members that have the same data. */
   readonly members: readonly NodeName[]
   readonly znodes: number
 }
@@ -16,7 +16,7 @@ export interface NotCompared {
 }
 
 export interface MemberComparison {
-  /** The largest first. More than one only if members are known to disagree. */
+  /** Groups of members with the same data, largest first. There are several only if members are known to disagree. */
   readonly groups: readonly (readonly NodeName[])[]
   /** Whether the first group has a majority of the ensemble's voters. */
   readonly hasMajority: boolean
@@ -25,7 +25,7 @@ export interface MemberComparison {
   readonly notCompared: readonly NotCompared[]
 }
 
-/** The most voters first, then the most znodes: a member that is damaged usually lacks some. */
+/** Sorts by the number of voters, then of znodes, descending: a damaged member usually lacks some znodes. */
 export const sortGroups = <G extends MemberGroup>(groups: readonly G[], voters: readonly NodeName[]): readonly G[] =>
   groups.toSorted((a, b) => countVotes(b, voters) - countVotes(a, voters) || b.znodes - a.znodes)
 
@@ -37,7 +37,7 @@ const countVotes = ({ members }: MemberGroup, voters: readonly NodeName[]): numb
 
 export const disagree = ({ groups }: MemberComparison): boolean => groups.length > 1
 
-/** Returns the members that differ from the majority. Without a majority, nobody can be named. */
+/** Returns the members that differ from the majority, or none if there is no majority. */
 export const findOddMembers = ({ groups, hasMajority }: MemberComparison): readonly NodeName[] =>
   hasMajority ? groups.slice(1).flat() : []
 
@@ -61,7 +61,7 @@ export const formatNotCompared = ({ notCompared }: MemberComparison): string =>
 
 export const deepCheckId = 'zookeeper-same-trees'
 
-/** @param leader is rebuilt first, because a member copies its data from the leader */
+/** @param leader if diverged, it is rebuilt first, because the other members copy their data from the leader */
 export function adviseOnDisagreement(comparison: MemberComparison, leader?: NodeName): string {
   const odd = findOddMembers(comparison)
   const first = odd.find(name => name === leader) ?? odd[0]

@@ -1,13 +1,13 @@
-// What the masters' disks say about ZooKeeper while it has no quorum.
+// The state of each ZooKeeper member as read from its disk while there is no quorum.
 import type { NodeName } from '../types.ts'
 import { compareNames } from './ranks.ts'
 
 export type MemberOnDisk =
   | {
       readonly name: NodeName
-      /** The epoch that it was last part of (currentEpoch). */
+      /** The last epoch that the member took part in (currentEpoch). */
       readonly epoch: number
-      /** Of the last complete record in its logs, or of its newest snapshot. */
+      /** The zxid of the last complete record in the member's logs, or of its newest snapshot. */
       readonly lastZxid: bigint
     }
   | { readonly name: NodeName; readonly why: string }
@@ -17,8 +17,8 @@ export type ReadableMember = Extract<MemberOnDisk, { epoch: number }>
 export const isReadable = (member: MemberOnDisk): member is ReadableMember => 'lastZxid' in member
 
 /**
- * As ZooKeeper elects (FastLeaderElection.totalOrderPredicate): by epoch, then by zxid. Any order
- * of ties will do here, so by name.
+ * Sorts like a ZooKeeper election (FastLeaderElection.totalOrderPredicate): by epoch, then by zxid. The order of ties
+ * doesn't matter here, so they go by name.
  */
 export function compareForElection(a: MemberOnDisk, b: MemberOnDisk): number {
   if (!isReadable(a) || !isReadable(b))

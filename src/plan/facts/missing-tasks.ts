@@ -1,7 +1,7 @@
 // Finds apps that lack more tasks than before.
 import type { AppBaseline } from '../checks.ts'
 
-/** Unhealthy tasks are as good as missing. */
+/** Unhealthy tasks count as missing. */
 const missingOf = ({ instances, running, unhealthy }: AppBaseline): number =>
   Math.max(0, instances - running) + unhealthy
 
@@ -13,7 +13,7 @@ interface Missing {
 export const missingTasks = (apps: readonly AppBaseline[]): readonly Missing[] =>
   apps.map(app => ({ id: app.id, tasks: missingOf(app) })).filter(({ tasks }) => tasks > 0)
 
-/** `/web lacks 2 of 3`, the worst first. */
+/** Returns a line like `/web lacks 2 of 3` for each app that lacks more tasks than before, worst first. */
 export function gotWorse(apps: readonly AppBaseline[], before: readonly Missing[]): readonly string[] {
   const known = new Map(before.map(({ id, tasks }) => [id, tasks]))
   return apps

@@ -1,19 +1,19 @@
 // Chooses names for nodes that the cluster file does not name.
 
-/** What the cluster file accepts as a name. */
+/** Matches the names that the cluster file accepts. */
 export const chosenNamePattern = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/i
 
 export const isAddress = (text: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text)
 
 export interface Proposed {
   readonly address: string
-  /** What the node calls itself. */
+  /** The host name that the node reports. */
   readonly hostname: string
 }
 
 /**
- * A different name for each address. A node keeps its host name if no other node has it and the
- * cluster file accepts it; otherwise its address is its name.
+ * Returns a unique name for each address. A node keeps its host name if no other node has it and the cluster file
+ * accepts it; otherwise its address is its name.
  */
 export function namesOf(nodes: readonly Proposed[], reserved: readonly string[]): ReadonlyMap<string, string> {
   const wanted = new Map<string, number>()

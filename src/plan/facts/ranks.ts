@@ -18,10 +18,10 @@ export const byRank = <M extends Ranked>(masters: readonly M[]): readonly M[] =>
 
 const names = { zookeeper: 'ZooKeeper', marathon: 'Marathon', mesos: 'Mesos' } as const
 
-/** `ZooKeeper and Mesos`. */
+/** Returns text like `ZooKeeper and Mesos`. */
 export const sayLeaders = (leads: readonly Leads[]): string => listAll(leads.map(what => names[what]))
 
-/** `leads nothing`, `leads ZooKeeper and Mesos`. */
+/** Returns text like `leads nothing` or `leads ZooKeeper and Mesos`. */
 export const sayLeads = (leads: readonly Leads[]): string => `leads ${sayLeaders(leads) || 'nothing'}`
 
 /** Sorts a2 before a10. */

@@ -3,10 +3,10 @@ import type { NodeName } from '../types.ts'
 
 export type ScheduledReboot =
   | { readonly kind: 'reboot' | 'shutdown'; readonly dueAt: string }
-  /** On CoreOS and Flatcar, by locksmithd. */
+  /** A reboot that locksmithd will trigger after an OS update, on CoreOS and Flatcar. */
   | { readonly kind: 'update' }
 
-/** Follows the name of the node. */
+/** Returns a phrase to put after the node's name, such as `has a reboot scheduled for …`. */
 export const formatScheduledReboot = (reboot: ScheduledReboot): string =>
   reboot.kind === 'update'
     ? 'has a reboot pending for an OS update, due as soon as locksmithd allows it'

@@ -1,11 +1,11 @@
-// A master that a backup has to do without, at least in part.
+// A master that is wholly or partly unavailable for a backup.
 import type { NodeName } from '../types.ts'
 
 export interface UnavailableMaster {
   readonly name: NodeName
   readonly why: string
-  /** Whether SSH works, so that its files can be copied. */
+  /** True if SSH works, so that the master's files can be copied. */
   readonly isReached: boolean
-  /** Whether its ZooKeeper is in the quorum. */
+  /** True if the master's ZooKeeper is in the quorum. */
   readonly serves: boolean
 }

@@ -1,24 +1,24 @@
-// Whether the members of ZooKeeper's ensemble are healthy, and what that allows.
+// Evaluates the health of the members of a ZooKeeper ensemble.
 import type { NodeName } from '../types.ts'
 
 export interface Member {
   readonly name: NodeName
-  /** `in-sync`: a follower that has everything the leader had a moment ago. */
+  /** `in-sync` means a follower that has everything the leader had a moment ago. */
   readonly stands: 'leads' | 'in-sync' | 'behind' | 'out' | 'unknown'
-  /** Why it is out, or not known. */
+  /** The reason why the member is out of the quorum, or why its state is unknown. */
   readonly why?: string
 }
 
 export const majorityOf = (members: number): number => Math.floor(members / 2) + 1
 
 /**
- * Whether a follower has what its leader had before. A leader that has written nothing in its epoch
- * has no zxid to compare with; a follower serves only once it has what was written earlier.
+ * Returns true if the follower has reached the zxid read earlier from the leader. A leader that has written nothing in
+ * its epoch has no zxid to compare with; but a follower serves only once it has all earlier writes.
  */
 export const hasCaughtUp = (follower: bigint, leader: bigint): boolean =>
   follower >= leader || (leader & 0xffffffffn) === 0n
 
-/** Undefined if one member leads and all others are in sync. */
+/** Describes what is wrong, or returns undefined if one member leads and all others are in sync. */
 export function troubleAmong(members: readonly Member[]): string | undefined {
   const leaders = members.filter(({ stands }) => stands === 'leads').length
   const said = members.flatMap(sayTrouble)
@@ -26,7 +26,7 @@ export function troubleAmong(members: readonly Member[]): string | undefined {
   return said.length === 0 ? undefined : said.join('; ')
 }
 
-/** Ignores one member, unless it leads: until it is stopped, it may be the leader. */
+/** Like `findQuorumProblem`, but ignores `node` unless it is the leader, which it may be until it is stopped. */
 export const troubleWithout = (node: NodeName, members: readonly Member[]): string | undefined =>
   troubleAmong(members.filter(({ name, stands }) => name !== node || stands === 'leads'))
 
@@ -37,7 +37,7 @@ function sayTrouble({ name, stands, why }: Member): readonly string[] {
   return []
 }
 
-/** The only member that is out, while the others have a quorum to fill it from. */
+/** Returns the one member that is out of the quorum, if all others are healthy and can resync it. */
 export function onlyOneOut(
   members: readonly { readonly name: NodeName; readonly mode: string | undefined }[],
 ): NodeName | undefined {

@@ -1,16 +1,19 @@
-// How one ZooKeeper server is stopped and started, and where its data lies. Each kind of cluster says it for its own.
+// The unit, port and data folders of one ZooKeeper server. Each kind of cluster provides its own values.
 
 export interface ZookeeperServer {
   readonly unit: string
-  /** Who runs it, if not the `User=` of its unit: init scripts change the user themselves. */
+  /** The user that runs the server, if not the unit's `User=`: init scripts switch the user themselves. */
   readonly owner?: string
   readonly port: number
-  /** It listens on 127.0.0.1 alone. */
+  /** True if the server listens only on 127.0.0.1. */
   readonly loopback?: boolean
-  /** As in zoo.cfg: each has a `version-2`. They may be the same. */
+  /** `dataDir` and `dataLogDir` from zoo.cfg. Each holds a `version-2` folder, and they may be the same. */
   readonly dataDir: string
   readonly dataLogDir: string
-  /** Where dcosctl keeps its copies of each: the folder itself, or one above it. */
+  /**
+   * The folders in which dcosctl keeps its copies of `dataDir` and `dataLogDir`: each is that folder itself or a
+   * parent.
+   */
   readonly root: string
   readonly logRoot: string
 }

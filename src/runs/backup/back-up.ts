@@ -1,4 +1,4 @@
-// Takes a backup as cron and people ask for it: waits for its turn, and notifies everyone of the end.
+// Runs a backup for cron or a user: waits for its turn, and sends notifications about the result.
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Disagreement, findDisagreement } from '../../backup/create/disagreement.ts'
@@ -37,11 +37,14 @@ interface BackupFlags extends WayFlags, NightFlags, RunFlags, ConfigFlag {
 
 interface BackupEnding extends RunEnding {
   readonly store: string
-  /** Only if ZooKeeper's members had different data. */
+  /** Set only if ZooKeeper's members had different data. */
   readonly disagreement?: Disagreement
 }
 
-/** Answers `dcosctl backup`. @param keepNumbers runs after an unattended one */
+/**
+ * Implements `dcosctl backup`.
+ * @param saveMeasurements called after an unattended backup
+ */
 export async function backUpAsAsked(
   flags: BackupFlags,
   complain: (line: string) => void,
@@ -49,7 +52,7 @@ export async function backUpAsAsked(
 ): Promise<Report<BackupEnding | ReturnType<typeof planJson>>> {
   const environment = process.env
   const { file, path, warnings } = await loadClusterFile(clusterFilePlaces(flags.config, environment, process.cwd()))
-  // Every other command says them: they are no reason for a mail at night.
+  // Every other command prints these warnings, so they need not trigger a mail from cron.
   if (!flags.unattended) warnings.forEach(complain)
   if (flags.store !== undefined) requireStoreName({ file }, flags.store)
   if (flags.plan) {
@@ -59,7 +62,7 @@ export async function backUpAsAsked(
   const quiet = isQuietRun(flags)
   const watching = { file, configPath: path, environment, skipBeside: flags.unattended, complain }
   const { left: result, ending, own } = await backUpAndNotify(watching, { ...flags, quiet })
-  // The backup is in the store, and everybody was notified: what fails here costs only the numbers.
+  // The backup is stored and the notifications are sent, so a failure here loses only the measurements.
   if (flags.unattended)
     await withWorldOf(file, keepNumbers).catch(error =>
       complain(`The numbers for dcosctl check --since could not be saved: ${because(error)}.`),
@@ -75,9 +78,9 @@ export async function backUpAsAsked(
   }
 }
 
-/** Also tries what an unattended backup needs: its keys and the stores. */
+/** Builds the plan, and tests the keys and stores that an unattended backup needs. */
 async function planOnly(file: ClusterFile, flags: BackupFlags, environment: NodeJS.ProcessEnv): Promise<DcosPlan> {
-  // A schedule is tried with its own flags: wrong ones are refused now, not at night.
+  // Validate the flags now, so that a schedule with bad ones fails when it is tried out, not at night.
   whenBusy(flags)
   startsAfter(flags, file.cluster.id)
   requireRecipients(file)
@@ -118,7 +121,10 @@ async function backUpAndNotify(watching: Watching, flags: BackupFlags): Promise<
   return watched
 }
 
-/** The run would retry for minutes. That is right at night, when a source of credentials may come back. */
+/**
+ * Fails fast on missing credentials. The run would retry for minutes, which only helps unattended backups, whose
+ * credential source may come back.
+ */
 async function requireCredentials(world: World): Promise<void> {
   await (await world.store()).requireCredentials?.().catch((cause: unknown) => {
     const next = [remedyOf(cause) ?? []].flat()

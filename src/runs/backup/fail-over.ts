@@ -12,23 +12,23 @@ interface FailedStore {
 }
 
 export interface StoreChoice {
-  /** The store of this run. */
+  /** The store that this run wrote to. */
   readonly used: string
-  /** Other stores that were tried. */
+  /** Other stores that were tried and failed. */
   readonly failed: readonly FailedStore[]
-  /** Those that are to get a copy. */
+  /** The stores that should get a copy. */
   readonly others: readonly string[]
 }
 
 export interface BackupResult extends RunResult {
-  /** Missing: the main store, and copies in all others. */
+  /** If missing, the backup went to the main store, and all others should get a copy. */
   readonly stores?: StoreChoice
 }
 
 /**
- * A store is passed over if it fails its test, or fails the backup itself, as a full one does.
- * If all fail the test, the run waits for the first one, as it does for an only store.
- * @param only uses no other store
+ * Skips a store that fails its test or fails during the backup, for example because it is full. If all fail the test,
+ * the run waits for the first one, as it would for a single store.
+ * @param only use this store and no other
  */
 export async function inFirstWorkingStore(
   world: World,
@@ -57,7 +57,7 @@ export async function inFirstWorkingStore(
   if (last) return { ...last.result, stores: choice(last.name) }
   const [first = ''] = names
   const result = await take(inStore(world, first))
-  // If it has recovered, the others may have, too.
+  // If the first store has recovered, the others may have too.
   if (result.outcome.run === 'finished') failed.length = 0
   return { ...result, stores: choice(first) }
 }

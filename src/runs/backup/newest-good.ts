@@ -1,4 +1,4 @@
-// Finds the newest good backup after a failed night.
+// Finds the newest good backup, to report it after a backup has failed.
 
 import { lookAtStores, type StoreState } from '../../backup/copy/store-states.ts'
 import { ageOf } from '../../cluster/config/duration.ts'
@@ -11,10 +11,13 @@ type PassedOver = readonly { readonly backup: string; readonly why: string }[]
 
 export type Newest =
   | { readonly good: GoodBackup | null; readonly where: string; readonly passedOver: PassedOver }
-  /** Why the store could not be read. */
+  /** The reason why the store could not be read. */
   | { readonly unknown: string }
 
-/** Of all stores. @param environment of the account that takes the backups, whose key is trusted */
+/**
+ * Searches all stores.
+ * @param environment that of the account that takes the backups, whose key is trusted
+ */
 export async function newestGood(
   file: ClusterFile,
   environment: NodeJS.ProcessEnv,
@@ -34,7 +37,7 @@ export const goodOf = ({ backup, finished, manifest: { started, objects, levels 
   level: levels.stored ? 'stored' : 'decoded',
 })
 
-/** A sentence for the message about a failed night. Pure. */
+/** Returns a sentence about the newest good backup, for the message about a failed one. Pure. */
 export function sayNewest(newest: Newest, lastHere: GoodBackup | undefined, now: Date): string {
   const age = ({ finished }: GoodBackup) => ageOf(finished, now)
   if ('unknown' in newest) {
@@ -45,7 +48,9 @@ export function sayNewest(newest: Newest, lastHere: GoodBackup | undefined, now:
   return `The newest good backup is ${newest.good.backup}, ${age(newest.good)} old.`
 }
 
-/** Names backups that do not count: they may be all that is left, and you could sign them. */
+/**
+ * Mentions backups that don't count as good, because they may be all that is left, and the operator could sign them.
+ */
 export function whyNone({ where, passedOver }: Extract<Newest, { where: string }>): string {
   const [first] = passedOver
   if (!first) return `there is no good backup in ${where}`

@@ -19,7 +19,7 @@ export function whenBusy(flags: NightFlags): WhenBusy {
   return flags['skip-if-busy'] ? { is: 'skip', timeoutSeconds: 0 } : { is: 'refuse' }
 }
 
-/** Seconds. @throws DcosctlError USAGE */
+/** @throws DcosctlError USAGE */
 export function startsAfter(flags: NightFlags, clusterId: string): number {
   const within = flags['start-within']
   return within === undefined ? 0 : stagger(clusterId, hostname(), durationOf('start-within', within))

@@ -7,7 +7,7 @@ import type { LastBackup } from './record.ts'
 /** A backup that takes longer counts as hanging, for example on a dead NFS server. */
 export const hangsAfterHours = 24
 
-/** Boot id and start time tell apart processes with the same id (proc(5), /proc/PID/stat). */
+/** Returns the boot id and start time, which distinguish processes with the same pid (proc(5), /proc/PID/stat). */
 export async function processMark(pid: number): Promise<string | undefined> {
   try {
     const boot = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
@@ -20,11 +20,11 @@ export async function processMark(pid: number): Promise<string | undefined> {
   }
 }
 
-/** The state of the backup in a record. */
+/** The state of the last recorded backup on this host. */
 export type PreviousState =
   | { readonly is: 'ended' }
   | { readonly is: 'at work' | 'hangs' | 'killed'; readonly pid: number }
-  /** There is no process in the record: that host has no /proc. */
+  /** The record names no process, because the host has no /proc. */
   | { readonly is: 'unknown' }
 
 export async function previousState({ started, process, ended }: LastBackup, now: Date): Promise<PreviousState> {
@@ -36,7 +36,7 @@ export async function previousState({ started, process, ended }: LastBackup, now
 }
 
 /**
- * An error if the previous backup hangs; undefined if this one may start.
+ * Returns an error if the previous backup hangs, or undefined if this one may start.
  * @throws DcosctlError SKIPPED while the previous backup is running
  */
 export async function refuseBesidePrevious(last: LastBackup | undefined, now: Date): Promise<DcosctlError | undefined> {

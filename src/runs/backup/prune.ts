@@ -1,4 +1,4 @@
-// Prunes as cron and people ask for it: every store by the same rules, each in a run of its own.
+// Implements `backup prune`: applies the same rules to every store, each in its own run.
 
 import { type PrunePlan, planPrune, pruneTable } from '../../backup/prune/plan.ts'
 import { failedReadBacks } from '../../backup/prune/read-back.ts'
@@ -18,11 +18,11 @@ interface PruneFlags extends RunFlags {
 
 interface Planned extends Pick<PrunePlan, 'decisions'> {
   readonly plan: ReturnType<typeof planJson>
-  /** As 0.2.0 and older called them. */
+  /** The name that 0.2.0 and older used for `decisions`. */
   readonly fates: PrunePlan['decisions']
 }
 
-/** The decisions are those of the plan: the run keeps more if a backup can't be read back. */
+/** `decisions` come from the plan. The run keeps more backups if one can't be read back. */
 type Pruned = RunEnding & Pick<PrunePlan, 'decisions'>
 
 export const pruneStores = (world: World, flags: PruneFlags) =>

@@ -12,16 +12,16 @@ const record = z.strictObject({
   version: z.literal(1),
   clusterId: z.string(),
   started: z.iso.datetime(),
-  /** `mark` tells the process from a later one with the same id. */
+  /** `mark` distinguishes the process from a later one with the same pid. */
   process: z.strictObject({ pid: z.number(), mark: z.string() }).nullable(),
-  /** Null while it is running, or if it was killed. */
+  /** Null while the backup is running, or if it was killed. */
   ended: z
     .strictObject({
       at: z.iso.datetime(),
       exit: z.number(),
       code: z.string(),
       what: z.string(),
-      /** `code` as 0.1.0 called it, for programs that read this file. */
+      /** The name of `code` in 0.1.0, for programs that read this file. */
       was: z.string().exactOptional(),
     })
     .nullable(),
@@ -35,7 +35,10 @@ export const lastBackupPath = (
   cluster: string,
 ): string => join(dirname(runsFolder(environment, cluster)), 'last-backup.json')
 
-/** Undefined if there is no readable record of this cluster. @throws if the disk fails */
+/**
+ * Returns the record, or undefined if there is no valid one for this cluster.
+ * @throws if the disk fails
+ */
 export async function readLastBackup(path: string, clusterId: string): Promise<LastBackup | undefined> {
   try {
     const seen = record.safeParse(JSON.parse(await readFile(path, 'utf8')))

@@ -1,4 +1,4 @@
-// Copies a new backup to the other stores, and says what it lacks and where it is missing.
+// Copies a new backup to the other stores, and reports what it lacks and which stores lack it.
 
 import { type CopyResult, catchUpMain, copyNewBackup, failedCopy, sayFailedCopies } from '../../backup/copy/copy.ts'
 import { describeLosses, type StoreProblem } from '../../backup/copy/lost.ts'
@@ -15,7 +15,7 @@ import { lacksMajority } from '../../store/restorable.ts'
 import type { StoreChoice } from './fail-over.ts'
 
 /**
- * Undefined if every store has the backup, and it lacks nothing.
+ * Returns an error, or undefined if the backup is complete and in every store.
  * @param backup undefined if the store has stopped answering
  */
 export async function copyAndReview(
@@ -74,7 +74,7 @@ async function spread(
   return { results: [...copied, ...caughtUp], losses: await describeLosses(world, [used, ...working]) }
 }
 
-/** The manual of 0.3 and older joined backup and prune with &&. */
+/** Warns about `&&` in cron, because the manual of 0.3 and older chained backup and prune that way. */
 const shortfall = ({ retention }: ClusterFile, what: readonly string[], next: readonly string[]): DcosctlError =>
   new DcosctlError('CHECK_FAILED', {
     what,

@@ -1,4 +1,4 @@
-// What the metrics say about each store.
+// Computes the metrics of each store.
 
 import type { StoreState } from '../../backup/copy/store-states.ts'
 import { readWritten } from '../../backup/copy/written.ts'
@@ -9,7 +9,7 @@ import { withWorldOf } from '../../cluster/open.ts'
 import { takenAt } from '../../store/manifest.ts'
 import type { StoreFigures } from '../notify/night.ts'
 
-/** What this host remembers: for the time during a backup, and for a store that does not answer. */
+/** Returns the values that this host has saved, for use during a backup and for a store that does not answer. */
 export function rememberedFigures(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<readonly StoreFigures[]> {
   const remember = async (world: World, name: string): Promise<StoreFigures> => {
     const written = (await readWritten(world)).stores[(await inStore(world, name).store()).where]

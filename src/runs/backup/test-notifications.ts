@@ -16,7 +16,7 @@ export async function testNotifications(
   throw wrongUsage('The cluster file has no `notify` section.', 'add to it:  notify: { webhook: { url: https://… } }')
 }
 
-/** Undefined if all were delivered. */
+/** Returns an error that lists the failed deliveries, or undefined if all succeeded. */
 export function notificationFailure(deliveries: readonly Delivery[]): DcosctlError | undefined {
   const failed = deliveries.filter(({ trouble }) => trouble !== undefined)
   if (failed.length === 0) return undefined

@@ -9,7 +9,7 @@ import { readSecret } from '../../cluster/config/secret-source.ts'
 import { dialOf } from '../../cluster/context/world.ts'
 import { addressesOf, isSecretSource } from '../notify/notify.ts'
 
-/** @throws DcosctlError REFUSED with everything that would need a person */
+/** @throws DcosctlError REFUSED that lists everything that would need user input */
 export async function refuseWhatNeedsAPerson(file: ClusterFile, environment: NodeJS.ProcessEnv): Promise<void> {
   const secrets = await Promise.all(secretsOf(file).map(([key, source]) => secretTrouble(key, source, environment)))
   const found = [...(await keyTroubles(file)), ...secrets.flatMap(trouble => trouble ?? [])]

@@ -28,16 +28,19 @@ import { figuresOf, rememberedFigures } from './store-figures.ts'
 
 export interface Watching {
   readonly file: ClusterFile
-  /** For the commands in notifications. */
+  /** The path of the cluster file, for the commands in notifications. */
   readonly configPath: string
   readonly environment: NodeJS.ProcessEnv
-  /** Skips this backup while the previous one is running, and fails if that hangs. */
+  /** If true, this backup is skipped while the previous one is running, and fails if that one hangs. */
   readonly skipBeside: boolean
   /** Prints to stderr. */
   readonly complain: (line: string) => void
 }
 
-/** `ending` is undefined if there is a new backup that lacks nothing, in every store. */
+/**
+ * `left` is the run's result, if it started. `ending` is the error, or undefined if a complete new backup is in every
+ * store.
+ */
 export type Watched = WatchedRun | { readonly left: undefined; readonly ending: Error }
 
 export interface WatchedRun {
@@ -48,8 +51,9 @@ export interface WatchedRun {
 }
 
 /**
- * `work` calls `begin` once it is clear that it won't be skipped. Errors of `work` are returned.
- * @throws DcosctlError SKIPPED, see `refuseBesidePrevious`
+ * Runs `work`, which calls `begin` once it is clear that the backup won't be skipped. Errors of `work` are returned,
+ * not thrown.
+ * @throws DcosctlError SKIPPED, see `checkPreviousBackupEnded`
  */
 export async function withNotifications(
   watching: Watching,
@@ -78,7 +82,7 @@ export async function withNotifications(
       if (trouble !== undefined) complain(`${to} could not be notified: ${trouble}.`)
   }
   const remember = async (ended: LastBackup['ended'], success: GoodBackup | undefined) => {
-    // Keep the record of the backup that hangs, or the next night would start another one.
+    // Keep the record of the hanging backup, or the next scheduled run would start another one.
     if (hangs) return
     const record = { clusterId: file.cluster.id, started, process: mark ? { pid, mark } : null, ended }
     await writeLastBackup(path, {
@@ -97,7 +101,7 @@ export async function withNotifications(
     const { left, ending: thrown } = came
     const stores = left?.stores ?? { used: mainStore, failed: [], others: copyNames({ file }) }
     const { own, losses = [] } = left && !thrown ? await assessOwn(watching, left.run, stores.used) : {}
-    // Without a usable key it is unsigned, and the run has warned of that.
+    // Accept an unsigned backup: without a usable key it can't be signed, and the run has warned about that.
     const taken = own && (!own.problem || own.problem.kind === 'untrusted') ? goodOf(own) : undefined
     const flaws = own ? [...sayFlaws(own.manifest), ...losses.map(loss => formatShrinking(own.backup, loss))] : []
     for (const flaw of flaws) complain(flaw)
@@ -126,7 +130,7 @@ export async function withNotifications(
     const success = (isThere ? newest.good : undefined) ?? lastSuccess
     const { ended: at, exit, code, what } = night
     await remember({ at, exit, code, was: codeBefore(code), what }, success)
-    await beginning // who hears of the start hears of it first
+    await beginning // the start notification must go out before the result
     await send(night, success)
     return told
   }
@@ -153,7 +157,7 @@ export async function withNotifications(
   }
 }
 
-/** Asks the stores only if this night does not tell. */
+/** Queries the stores only if this backup's result does not already give their state. */
 async function seeStores(
   { file, environment }: Watching,
   taken: GoodBackup | undefined,
@@ -166,7 +170,10 @@ async function seeStores(
   return { newest, states: file.notify.textfile === undefined ? [] : (await newestGood(file, environment)).states }
 }
 
-/** After a second Ctrl-C the last bytes may still arrive: the store knows more than the journal. */
+/**
+ * Corrects the error if the backup is in the store after all. After a second Ctrl-C the last bytes may still arrive,
+ * unknown to the journal.
+ */
 const endingWithBackup = ({ run, outcome }: RunResult, ending: DcosctlError): DcosctlError =>
   outcome.run === 'failed' ? stoppedAfterBackup(run, outcome.stop) : ending
 
@@ -175,7 +182,7 @@ const lost = (complain: Watching['complain'], error: unknown): undefined => {
   return undefined
 }
 
-/** Empty if the store does not answer: the run itself has said that the backup exists. */
+/** Returns an empty result if the store does not answer, since the run has already reported that the backup exists. */
 async function assessOwn(
   { file, environment }: Watching,
   run: string,
@@ -190,7 +197,7 @@ async function assessOwn(
   return withWorldOf(file, assess, environment).catch(() => ({}))
 }
 
-/** Adds the age of the newest good backup, for readers on another machine. */
+/** Adds the age of the newest good backup, the host and the cluster file, for readers on another machine. */
 function withAge(ending: DcosctlError, { configPath, file }: Watching, ...newest: readonly string[]): DcosctlError {
   const { code, message, state, next } = ending
   const where = `Host: ${hostname()}. Cluster: ${file.cluster.name}. Cluster file: ${configPath}.`

@@ -1,15 +1,15 @@
-// Fits a message to chat services that don't show its `text`, as Slack and Mattermost do.
+// Adapts a message for chat services that, unlike Slack and Mattermost, don't display its `text` field.
 
-/** Microsoft keeps moving Teams workflows to other hosts (polymind-inc/acmebot#869); the path stays. */
+/** Matches the path only, because Microsoft keeps moving Teams workflows to other hosts (polymind-inc/acmebot#869). */
 const teamsWorkflow = /\/workflows\/[^/]+\/triggers\/[^/]+\/paths\/invoke\/?$/
 const discordHost = /(^|\.)discord(app)?\.com$/
-/** Characters. Discord refuses longer messages. */
+/** Discord refuses messages with more characters than this. */
 const longestOnDiscord = 2000
 
 export function bodyFor(address: string, message: { readonly text: string }): object {
   const { hostname = '', pathname = '' } = URL.parse(address) ?? {}
   const { text } = message
-  // A workflow accepts anything, and then shows only cards. Custom ones may read the other fields.
+  // A Teams workflow accepts any JSON but displays only cards. Custom workflows may read the other fields.
   if (teamsWorkflow.test(pathname)) return { ...message, type: 'message', attachments: [adaptiveCard(text)] }
   if (discordHost.test(hostname)) return { ...message, content: text.slice(0, longestOnDiscord) }
   // Google's APIs refuse fields that they don't know.

@@ -14,15 +14,15 @@ export interface HttpNotification {
 }
 
 export interface Retries {
-  /** Milliseconds for one attempt. */
+  /** The timeout for one attempt. */
   readonly timeoutMs: number
-  /** Milliseconds before each further attempt. */
+  /** The delay before each retry, in milliseconds. */
   readonly pauses: readonly number[]
 }
 
 export const usualRetries: Retries = { timeoutMs: 10_000, pauses: [1_000, 3_000] }
 
-/** Why it was not delivered; undefined if it was. Never rejects. */
+/** Returns why the notification was not delivered, or undefined if it was. Never rejects. */
 export async function sendHttp(
   notification: HttpNotification,
   { timeoutMs, pauses }: Retries,
@@ -31,7 +31,7 @@ export async function sendHttp(
   const url = URL.parse(notification.url.reveal())
   if (!url || !/^https?:$/.test(url.protocol)) return 'its address is not an http or https URL'
   for (const before of [...pauses, undefined]) {
-    // Even the host's name may be secret.
+    // Don't log the host name, since even that may be secret.
     const operation = {
       kind: 'http',
       node: '-',
@@ -71,14 +71,14 @@ function statusOf(
   })
 }
 
-/** A redirection may lead to a login page, which would answer 200. */
+/** A redirect is not followed, because it may lead to a login page that would answer 200. */
 function verdictOn(status: number): { readonly trouble?: string; readonly again: boolean } {
   if (status >= 200 && status < 300) return { again: false }
   const trouble = `it answered ${status}${status < 400 ? ', a redirection, which is not followed' : ''}`
   return { trouble, again: status === 429 || status >= 500 }
 }
 
-/** Only error codes: Node's messages contain parts of the URL. */
+/** Uses only the error code, because Node's messages contain parts of the URL. */
 function sayFailure(error: unknown, timeoutMs: number): string {
   if (error instanceof NoWayOut) return error.message
   if (!(error instanceof Error)) return 'it could not be reached'

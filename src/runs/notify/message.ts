@@ -37,8 +37,8 @@ export const testMessage = (about: Begun) => ({
 const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' }
 
 /**
- * Words of a node may stand in it. Chat services would make links of them that hide where they lead, and call everybody
- * (docs.slack.dev "Formatting message text", Markdown).
+ * The text may include output from a node. Unescaped, it could form links that hide their target, or notify everyone in
+ * the channel (docs.slack.dev "Formatting message text", Markdown).
  */
 const forChat = (text: string): string =>
   text

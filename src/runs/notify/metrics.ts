@@ -3,13 +3,14 @@ import { exitCodes } from '../../base/errors.ts'
 import { prometheusText } from '../../formats/prometheus.ts'
 import { type Begun, type Ended, type GoodBackup, type StoreFigures, secondsOf } from './night.ts'
 
-/** `lastSuccess`: the newest backup from this host, so that a failed night does not hide it. */
+/** `lastSuccess` is the newest successful backup from this host, so that a failed backup does not hide it. */
 export function metricsText(night: Begun | Ended, lastSuccess: GoodBackup | undefined): string {
   const { cluster } = night
   const over = 'code' in night ? night : night.previous
-  // Null: the store has none. Undefined: the store did not answer, and this host remembers none.
+  // Null means that the store has no good backup. Undefined means that the store did not answer, and this host
+  // remembers none.
   const newest = 'code' in night && night.newest !== undefined ? night.newest : lastSuccess
-  // 0 rather than nothing: an alarm on the age would stay silent without a value.
+  // Report 0 rather than no value, because an alert on the age would stay silent without one.
   const newestAt = newest === null ? 0 : stamp(newest?.finished)
   const metrics: readonly (readonly [
     name: string,

@@ -1,10 +1,10 @@
-// The result of one backup, as notifications describe it.
+// The start and the result of one backup, as notifications describe them.
 import { z } from 'zod'
 import type { Code } from '../../base/errors.ts'
 
 export type Moment = 'start' | 'success' | 'failure' | 'skipped'
 
-/** What to say about a complete backup without reading the store again. */
+/** A summary of a complete backup, so that it can be reported without reading the store again. */
 export const goodBackup = z.strictObject({
   backup: z.string(),
   started: z.iso.datetime(),
@@ -15,18 +15,18 @@ export const goodBackup = z.strictObject({
 })
 export type GoodBackup = Readonly<z.output<typeof goodBackup>>
 
-/** What metrics need to know about a finished backup. */
+/** The fields of a finished backup that metrics need. */
 interface Over {
   readonly started: string
   readonly ended: string
   readonly exit: number
 }
 
-/** What is unknown is left out. */
+/** The metrics of one store. Unknown values are left out. */
 export interface StoreFigures {
   readonly name: string
   readonly isUp?: boolean
-  /** When its newest good backup ended; null if it has none. */
+  /** The time when the store's newest good backup ended, or null if it has none. */
   readonly newestAt?: string | null | undefined
   readonly hasLost?: boolean
 }

@@ -15,7 +15,7 @@ type Notify = ClusterFile['notify']
 
 export interface Delivery {
   readonly to: string
-  /** Why it was not delivered. */
+  /** The reason why the notification was not delivered, or undefined if it was. */
   readonly trouble: string | undefined
 }
 
@@ -24,7 +24,7 @@ export interface SendOptions {
   readonly patience: Retries
 }
 
-/** In parallel. A failure is part of the result and stops no other notification. */
+/** Sends all notifications in parallel. A failure is part of the result and does not stop the others. */
 export async function sendNotifications(
   notify: Notify,
   night: Begun | Ended,
@@ -40,7 +40,7 @@ export async function sendNotifications(
   ])
 }
 
-/** A test: the webhook gets a test message, the ping a start, and the textfile must be writable. */
+/** Sends a test message to the webhook and a start to the ping URL, and checks that the textfile is writable. */
 export function sendTestNotifications(
   { webhook, ping, textfile }: Notify,
   about: Begun,
@@ -53,7 +53,7 @@ export function sendTestNotifications(
   ])
 }
 
-/** All addresses that are read at night, by their keys in the cluster file. */
+/** Returns the sources of all notification URLs, by their keys in the cluster file. */
 export const addressesOf = ({ webhook, ping }: Notify): Readonly<Record<string, AddressSource | undefined>> => ({
   'notify.webhook.url': webhook?.url,
   'notify.ping.url': ping?.url,
@@ -71,7 +71,7 @@ const toWebhook = ({ url }: NonNullable<Notify['webhook']>, message: { readonly 
     json: bodyFor(address.reveal(), message),
   }))
 
-/** The convention of healthchecks.io and similar services. */
+/** The URL suffixes that healthchecks.io and similar services use. */
 const suffixes = { start: '/start', success: '', failure: '/fail' } as const
 
 function toPing(

@@ -24,7 +24,7 @@ interface Difference {
 
 export interface ServerComparison {
   readonly znodes: number
-  /** Only the first ones; `differing` counts all. */
+  /** The first few differences. `differing` is the total count. */
   readonly differences: readonly Difference[]
   readonly differing: number
   /** Names of znodes and fields that a server changes by itself. */
@@ -32,9 +32,9 @@ export interface ServerComparison {
 }
 
 interface Asked {
-  /** By the rules of the server that runs, not of the version that wrote the files. */
+  /** The expected tree, replayed by the rules of the running server, not of the version that wrote the files. */
   readonly state: DataTree
-  /** The state's last transaction. */
+  /** The last transaction in `state`. */
   readonly zxid: bigint
   readonly progress?: (done: number) => void
 }
@@ -42,11 +42,12 @@ interface Asked {
 const firstOnes = 20
 /** Enough requests at a time to keep the server busy, and a limit on the data that we hold. */
 const underWay = { requests: 256, bytes: 4 * 1024 * 1024 }
-/** The server grants 60 s, and has a third of our limit for the handshake. */
+/** The session timeout that we request. The server grants 60 s, and gets a third of this time for the handshake. */
 const sessionMs = 90_000
 
 /**
- * Comparing the numbers of children also finds znodes that the backup doesn't have.
+ * Compares every znode of the backup with the server's. Comparing child counts also finds znodes that the backup
+ * doesn't have.
  * @throws Error if the server changed its state by itself, or the connection breaks
  */
 export async function compareServer(line: Duplex, { state, zxid, progress }: Asked): Promise<ServerComparison> {
@@ -92,7 +93,7 @@ export async function compareServer(line: Duplex, { state, zxid, progress }: Ask
   return { znodes, differences, differing, excluded: [...excluded].sort() }
 }
 
-/** Undefined if there is no such znode. */
+/** Reads a znode from the server. Returns undefined if it does not exist. */
 function readZnode(pipe: BatchClient, path: ByteString): Promise<Znode | undefined> {
   const { promise, resolve, reject } = Promise.withResolvers<Znode | undefined>()
   let data: Buffer | null = null
@@ -113,7 +114,7 @@ interface Field {
   readonly wanted: string
 }
 
-/** A znode that is missing counts as one field. */
+/** Yields the fields that differ. A missing znode counts as one field. */
 function* fieldsOf(znode: Znode, served: Znode | undefined, rules: ReplayRules): Generator<Field> {
   if (!served) {
     yield { field: 'znode', saw: 'nothing there', wanted: 'a znode' }
@@ -131,7 +132,7 @@ function* fieldsOf(znode: Znode, served: Znode | undefined, rules: ReplayRules):
 
 const say = (value: bigint | number): string => (typeof value === 'bigint' ? hex(value) : String(value))
 
-/** As text, because Java serves each half of a character beyond the BMP as U+FFFD. */
+/** ACLs are compared as text, because Java serves each half of a character beyond the BMP as U+FFFD. */
 const sayAcl = (acl: Znode['acl'] = []): string =>
   acl.map(({ perms, scheme, id }) => `${renderText(scheme)}:${renderText(id)}:${perms}`).join(', ') || 'none'
 

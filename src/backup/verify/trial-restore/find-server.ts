@@ -3,7 +3,7 @@
 import { Failed } from '../../../base/errors.ts'
 import { java, zookeeperHome } from '../../../cluster/dcos/programs.ts'
 
-/** The jar is in a home itself or in its `lib`, with its dependencies beside it. */
+/** The usual ZooKeeper installation folders. The jar and its dependencies are in the folder itself or in its `lib`. */
 const homes = [zookeeperHome, '/usr/share/zookeeper', '/opt/zookeeper'] as const
 
 /** Debian puts the jars of all packages into one folder. */
@@ -12,7 +12,7 @@ const debianJars = ['zookeeper', 'slf4j-simple', 'slf4j-api', 'servlet-api'] as 
 
 const javas = [java, '/usr/bin/java', '/usr/local/bin/java'] as const
 
-/** $1: a home to use instead of the usual ones. Prints java and the class path. */
+/** Prints the path of java and the class path. $1: an installation folder to use instead of the usual ones. */
 export const findServerScript = `set -u
 home=\${1-}
 java=
@@ -41,7 +41,7 @@ export interface FoundServer {
   readonly classPath: string
 }
 
-/** @throws Error if this is not an answer of the script */
+/** Parses the output of `findServerScript`. @throws Error if it is malformed */
 export function parseFound(stdout: string): FoundServer {
   const [java, classPath] = stdout.split('\n')
   if (!java?.startsWith('/') || !classPath) throw new Failed(`no java and no class path: ${JSON.stringify(stdout)}`)

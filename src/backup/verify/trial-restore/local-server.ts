@@ -18,7 +18,7 @@ import {
   type StartOrder,
 } from './scratch-server.ts'
 
-/** @throws Error saying what is missing */
+/** Finds java and ZooKeeper's jars on this machine. @throws Error that says what is missing */
 export async function findServerHere(home: string | undefined): Promise<FoundServer> {
   const ran = promisify(execFile)('/bin/sh', ['-c', findServerScript, 'find-server', home ?? ''])
   const { stdout } = await ran.catch((error: Error & { readonly stderr?: string }) => {
@@ -27,7 +27,7 @@ export async function findServerHere(home: string | undefined): Promise<FoundSer
   return parseFound(stdout)
 }
 
-/** $1 folder, then the command. The server ends when stdin does, even if dcosctl is killed. */
+/** Runs the server and kills it when stdin closes, even if dcosctl is killed. $1: the folder, then the command. */
 const guard = `
 folder=$1
 shift
@@ -51,7 +51,7 @@ export async function startHere({ java, classPath }: FoundServer, order: StartOr
     detached: true, // Ctrl-C goes to dcosctl, which stops the server.
   })
   const gone = once(guarded, 'exit')
-  gone.catch(() => {}) // `hasEnded` reports that it didn't start.
+  gone.catch(() => {}) // If the process fails to start, `hasEnded` reports it.
   return {
     async dial() {
       const socket = connect(port, '127.0.0.1')
@@ -73,6 +73,6 @@ const textOf = async (path: string): Promise<string | undefined> => {
   try {
     return await readFile(path, 'utf8')
   } catch {
-    return undefined // not there yet
+    return undefined // The file does not exist yet.
   }
 }

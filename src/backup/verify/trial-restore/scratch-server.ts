@@ -7,13 +7,13 @@ import { Failed } from '../../../base/errors.ts'
 import { Secret } from '../../../base/secret.ts'
 import { askSrvr, type ServerState } from '../../../clients/zookeeper/session/four-letter.ts'
 
-/** It may still be reading its files. */
+/** A scratch ZooKeeper that has been started, but may still be loading its files. */
 export interface ScratchServer {
-  /** @throws Error until the server listens */
+  /** Opens a connection to the server. @throws Error while the server is not listening yet */
   dial(): Promise<Duplex>
-  /** The end of its log if it ended by itself. */
+  /** Returns the tail of the server's log if it has exited by itself, otherwise undefined. */
   hasEnded(): Promise<string | undefined>
-  /** Waits until it has ended. Leaves its files alone. */
+  /** Stops the server and waits for it to exit. Leaves its files in place. */
   stop(): Promise<void>
 }
 
@@ -23,14 +23,17 @@ export interface RunningServer {
   readonly zxid: bigint
 }
 
-/** `folder` contains `snapshot` and `transactions`; `zoo.cfg` is added to them. */
+/**
+ * Options for starting the server. `folder` contains `snapshot` and `transactions`, and `zoo.cfg` is written next to
+ * them.
+ */
 export interface StartOrder {
   readonly folder: string
   readonly port: number
   readonly heapMb: number
 }
 
-/** Above Linux' ports for outgoing connections (up to 60999) and DC/OS' own (up to 63053). */
+/** Picks a random port above Linux's ports for outgoing connections (up to 60999) and DC/OS's own (up to 63053). */
 export const someFreePort = (): number => randomInt(63_500, 65_500)
 
 export const configName = 'zoo.cfg'
@@ -58,21 +61,21 @@ export function configText({ folder, port }: StartOrder): string {
 }
 
 /**
- * Only we may read everything, though any user of the machine can connect. `ps` shows the digest,
+ * Any user of the machine can connect, but only we have this password for reading everything. `ps` shows the digest,
  * which doesn't reveal the password (apache/zookeeper DigestAuthenticationProvider).
  */
 export const superUser = new Secret(`super:${randomBytes(24).toString('base64url')}`)
 const superDigest = `super:${createHash('sha1').update(superUser.reveal()).digest('base64')}`
 
-/** Everything but the class path and the configuration file. */
+/** Returns all JVM arguments except the class path and the configuration file. */
 export function javaOptions({ heapMb }: StartOrder): readonly string[] {
   return [
     ...[`-Xmx${heapMb}m`, '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'],
-    '-Dzookeeper.forceSync=no', // nothing here is to outlive the drill
+    '-Dzookeeper.forceSync=no', // No data needs to outlive the drill.
     '-Dzookeeper.preAllocSize=64',
     `-Dzookeeper.DigestAuthenticationProvider.superDigest=${superDigest}`,
     '-Dzookeeper.extendedTypesEnabled=true',
-    `-Dznode.container.checkIntervalMs=${tickMs}`, // empty containers and TTL znodes stay
+    `-Dznode.container.checkIntervalMs=${tickMs}`, // Keeps empty containers and TTL znodes from being deleted.
     '-Djute.maxbuffer=67108864',
     '-Dzookeeper.admin.enableServer=false',
     '-Dzookeeper.jmx.log4j.disable=true',
@@ -82,17 +85,17 @@ export function javaOptions({ heapMb }: StartOrder): readonly string[] {
 
 export const mainClass = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
 
-/** Megabytes. Znodes take about three times their size in a snapshot. */
+/** Returns the heap size in megabytes. Znodes take about three times their size in a snapshot. */
 export const heapFor = (snapshotBytes: number): number => 96 + Math.ceil((3 * snapshotBytes) / (1024 * 1024))
 
-/** Bytes on disk: the files, and the snapshot that a server writes when it starts. */
+/** Returns the disk space needed for the files, and for the snapshot that a server writes when it starts. */
 export const roomFor = (files: { readonly bytes: number; readonly snapshotBytes: number }): number =>
   files.bytes + 2 * files.snapshotBytes + 64 * 1024 * 1024
 
-/** Milliseconds, for a server that reads this many bytes. */
+/** Returns the time allowed to start a server that must read this many bytes. */
 const servesWithin = (bytes: number): number => 60_000 + bytes / 2000
 
-/** @throws Error if it ends or is not ready in time */
+/** Waits until the server answers `srvr`. @throws Error if it exits or is not ready in time */
 export async function untilServing(server: ScratchServer, bytes: number): Promise<RunningServer> {
   const until = performance.now() + servesWithin(bytes)
   for (;;) {
@@ -106,12 +109,12 @@ export async function untilServing(server: ScratchServer, bytes: number): Promis
   }
 }
 
-/** Undefined until it serves. */
+/** Returns the server's answer to `srvr`, or undefined while it is not serving yet. */
 const srvrOf = async (server: ScratchServer): Promise<ServerState | undefined> => {
   try {
     return await askSrvr(await server.dial(), 5_000)
   } catch {
-    return undefined // that it never serves is said above
+    return undefined // The caller reports a server that never starts serving.
   }
 }
 
@@ -122,13 +125,13 @@ export class ServerEnded extends Failed {
     super(`the scratch ZooKeeper ended by itself: ${lastError(log)}`)
     this.log = log
   }
-  /** Another process had the port. */
+  /** True if another process was using the port. */
   get portWasTaken(): boolean {
     return this.log.includes('Address already in use')
   }
 }
 
-/** The line of the log that says why. */
+/** Returns the log line that explains why the server exited. */
 function lastError(log: string): string {
   const lines = log.split('\n').filter(line => line.trim() !== '' && !/^\s+at /.test(line))
   return lines.findLast(line => /exception|error/i.test(line)) ?? lines.at(-1) ?? 'it said nothing'

@@ -1,4 +1,4 @@
-// Health checks, checks and readiness checks.
+// Marathon's rules for health checks, checks and readiness checks.
 import type { LocatedValue } from '../located-value.ts'
 import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
 import { portsOfApp } from './networks.ts'
@@ -66,7 +66,10 @@ export const podCheckFields: FieldShapes = {
   check: object(podCheck),
 }
 
-/** Marathon gives them `portIndex` 0, at the latest with the next PUT or restart. */
+/**
+ * Returns the health checks that name no port or command. Marathon gives them `portIndex` 0, at the latest with the
+ * next PUT or restart.
+ */
 export const checksWithoutPort = (app: Pick<LocatedValue, 'at'>): readonly LocatedValue[] =>
   app.at('healthChecks').items.filter(check => !['command', 'port', 'portIndex'].some(name => check.at(name).isThere))
 

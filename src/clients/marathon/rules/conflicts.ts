@@ -1,4 +1,4 @@
-// What Marathon refuses because of other apps, pods and groups.
+// Finds definitions that Marathon rejects because they conflict with other apps, pods or groups.
 import { groupOf, groupsAround } from '../ids.ts'
 import { LocatedValue } from '../located-value.ts'
 import type { Kind } from './interpret.ts'
@@ -9,11 +9,11 @@ interface Member {
   readonly kind: Kind
   readonly id: string
   readonly definition: unknown
-  /** As in `AppOrPod`. */
+  /** The ids that must be running first; see `AppOrPod`. */
   readonly dependsOn: readonly string[]
 }
 
-/** Each is reported for all who have a part in it. */
+/** A conflict between definitions. It is reported once for each app or pod involved. */
 export interface IdConflict extends Objection {
   readonly id: string
 }
@@ -75,9 +75,9 @@ function* sameVolumes(all: readonly Member[]): Iterable<IdConflict> {
     }
 }
 
-/** The first one that is found. */
+/** Returns a conflict for each app in the first dependency cycle found. */
 function circle(apps: readonly Member[]): readonly IdConflict[] {
-  // A group, written with a slash at its end, needs all its apps.
+  // A group, written with a trailing slash, depends on all its apps.
   const needs = new Map<string, string[]>()
   for (const { id, dependsOn } of apps.filter(app => app.dependsOn.length > 0)) {
     needs.set(

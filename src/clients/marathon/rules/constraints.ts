@@ -1,4 +1,4 @@
-// Constraints on the agents where instances run.
+// Marathon's rules for placement constraints.
 import type { LocatedValue } from '../located-value.ts'
 import { type Draft, withFailure } from './draft.ts'
 import { shape } from './shape.ts'
@@ -16,7 +16,10 @@ export const podConstraintsField = set(
   ),
 )
 
-/** Java also knows quoted parts, flags, atomic groups and possessive quantifiers. */
+/**
+ * True if Java accepts the pattern. Unlike JavaScript, Java also has quoted parts, flags, atomic groups and possessive
+ * quantifiers.
+ */
 export function isJavaPattern(pattern: string): boolean {
   const common = pattern
     .replaceAll(/\\Q.*?(\\E|$)|\(\?[a-zU-]+\)/g, 'x')
@@ -77,7 +80,8 @@ export function appConstraints(draft: Draft): void {
       : ['Each constraint must have either 2 or 3 fields', 'write [field, operator] or [field, operator, value]']
     if (mistake) refuse(draft, at, mistake, path)
     else if (operator !== written && Array.isArray(at.value)) {
-      // The only word whose letter case matters to Marathon. It still means the same constraint.
+      // The operator is the only keyword that Marathon treats as case-sensitive. The constraint's meaning is still
+      // clear, so correct it.
       draft.refuse(at, `illegal constraint specification ${parts.join(',')}`, `write "${operator}"`, withFailure)
       at.value[1] = operator
     }

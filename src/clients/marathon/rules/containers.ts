@@ -1,4 +1,4 @@
-// What runs: commands, images, downloads and resources.
+// Marathon's rules for commands, images, downloads and resources.
 import type { LocatedValue } from '../located-value.ts'
 import { commandField, podCheckFields } from './checks.ts'
 import { asDouble, atTop, type Draft, fieldOfEach } from './draft.ts'
@@ -17,7 +17,7 @@ const resources = {
   disk: amount({ default: 0 }),
   gpus: count({ default: 0 }),
 }
-// Marathon rounds the least values of its specification down: that of `cpus` is 0.1 there.
+// Marathon rounds the minimums in its specification down, so the minimum of 0.1 for `cpus` is not enforced.
 const ofExecutor = {
   cpus: amount({ default: 0.1 }),
   mem: amount({ min: 32, default: 32 }),
@@ -179,11 +179,11 @@ function checkLimits(draft: Draft, limits: LocatedValue, requests: LocatedValue)
 
 const archive = /^[^\s{}<>"|\\^`?#]*\.(tar|gz|tgz|tar\.bz2|tbz2|tar\.xz|txz|zip)([?#]|$)/
 
-/** The shortest entry of `fetch` that means the same as this one of `uris`. */
+/** Converts an entry of `uris` to the shortest equivalent entry of `fetch`. */
 export const artifactOf = (uri: string): { readonly uri: string; readonly extract?: false } =>
   archive.test(uri) ? { uri } : { uri, extract: false }
 
-/** What java.net.URI refuses. */
+/** Matches the strings that java.net.URI rejects. */
 const noUri = /[\s{}<>"|\\^`]|%(?![\da-f]{2})|#.*#|^:|^\w+:\/\/[^/]*\/[^?#]*[[\]]/i
 
 function downloads(draft: Draft): void {

@@ -1,21 +1,21 @@
-// A definition on its way through Marathon's rules, which object to it and rewrite it.
+// A working copy of a definition, which Marathon's rules validate and rewrite.
 import { inOrder, isObject, type Json } from '../../../base/same-json.ts'
 import { LocatedValue } from '../located-value.ts'
 import { fieldName, type Objection } from './objection.ts'
 import type { MarathonSettings } from './settings.ts'
 import { type FieldShapes, hasNothing, ShapeReader } from './shape.ts'
 
-/** Marathon blames the definition as a whole. */
+/** Marks an issue that Marathon reports for the whole definition rather than for a field. */
 export const atTop = { reportedAt: [] } as const
 
-/** No validation catches it, and Marathon answers 500. */
+/** Marks an issue that Marathon's validation misses, so that it answers with status 500. */
 export const withFailure = { is: 'fails' } as const
 
 export interface RuleContext {
   readonly settings: MarathonSettings
-  /** The group in whose body it stands. */
+  /** The id of the group in whose body the definition appears. */
   readonly group?: string | undefined
-  /** What Marathon shows under its id now. */
+  /** The definition that Marathon currently has under the same id. */
   readonly before?: unknown
 }
 
@@ -41,7 +41,7 @@ export class Draft {
     return new LocatedValue(this.fields).at(...keys)
   }
 
-  /** Undefined removes the field. */
+  /** Sets a field. Passing undefined removes it. */
   set({ path }: LocatedValue, value: unknown): void {
     const [parent, name = ''] = [this.at(...path.slice(0, -1)).value, path.at(-1)]
     if (!isObject(parent)) return
@@ -53,7 +53,7 @@ export class Draft {
     if (!at.isThere) this.set(at, value)
   }
 
-  /** Marathon shows `instead`, whatever was written. */
+  /** Replaces a field that Marathon ignores with `instead`, and warns if a different value was written. */
   ignore(at: LocatedValue, where: string, advice = 'remove it', instead?: Json): void {
     const { value } = this.written.at(...at.path)
     if (!hasNothing(value) && value !== (instead ?? false))
@@ -65,13 +65,13 @@ export class Draft {
     this.objections.push({ is: 'changed', path, message, advice })
   }
 
-  /** `reason` is in Marathon's words, so that a search of the web finds it. */
+  /** Records a rejection. `reason` uses Marathon's exact wording, so that a web search finds it. */
   refuse({ path }: LocatedValue, reason: string, advice: string, more: Partial<Objection> = {}): void {
     const message = `Marathon refuses ${path.length === 0 ? 'it' : fieldName(path)}: ${reason.replace(/\.$/, '')}.`
     this.objections.push({ is: 'invalid', path, reason, message, advice, ...more })
   }
 
-  /** 0 may be repeated: it stands for any port. */
+  /** Rejects duplicate values. 0 may be repeated, because it stands for any port. */
   refuseRepeated(
     values: readonly LocatedValue[],
     reason: string,
@@ -102,8 +102,8 @@ export class Draft {
 export const fieldOfEach = (items: readonly LocatedValue[], ...keys: readonly string[]): readonly LocatedValue[] =>
   items.map(item => item.at(...keys)).filter(({ isThere }) => isThere)
 
-/** The same for equal values, whatever the order of their fields. */
+/** Serializes a value with sorted keys, so that equal values give the same text. */
 export const canonicalText = (value: Json | undefined): string => JSON.stringify(inOrder(value ?? null))
 
-/** As Scala prints it. */
+/** Formats a number the way Scala prints a Double. */
 export const asDouble = (number: number): string => (Number.isInteger(number) ? number.toFixed(1) : String(number))

@@ -1,4 +1,4 @@
-// The body of a group, without the apps and groups in it.
+// Marathon's rules for a group's own fields, not for the apps and groups in it.
 import { absolute, groupOf, isTopLevel } from '../ids.ts'
 import { atTop, Draft, type RuleContext, withFailure } from './draft.ts'
 import { checkEnding, idPattern } from './names.ts'

@@ -1,4 +1,4 @@
-// Tells what Marathon makes of an app or a pod.
+// Predicts how Marathon validates and normalizes an app or a pod.
 import { isObject, type Json } from '../../../base/same-json.ts'
 import { appCheckFields, appChecks, checksWithoutPort, podChecks } from './checks.ts'
 import { appConstraints, podConstraints } from './constraints.ts'
@@ -59,19 +59,25 @@ export const shapesOf: Readonly<Record<Kind, FieldShapes>> = {
   },
 }
 
-/** Each sees what those before it have rewritten. */
+/** The order matters: each rule sees the changes made by the earlier ones. */
 const rules = {
   app: [resolveId, appDependencies, appContainer, appNetworks, appChecks, appVolumes, appConstraints, appScheduling],
   pod: [podId, podContainers, podNetworks, podChecks, podVolumes, podConstraints, podScheduling],
 }
 
 export interface Interpreted {
-  /** What Marathon shows after a POST. Service ports that it has to choose are 0, and sets are sorted. */
+  /**
+   * The definition as Marathon returns it after a POST. Service ports that Marathon would choose are 0, and sets are
+   * sorted.
+   */
   readonly shown: Record<string, Json>
   readonly objections: readonly Objection[]
 }
 
-/** Takes any value. With `lasting`, it is shown as after a restart of Marathon. */
+/**
+ * Applies Marathon's rules to any value. With `lasting`, the result is what Marathon returns after it has been
+ * restarted.
+ */
 export function interpret(
   kind: Kind,
   written: unknown,
@@ -83,7 +89,7 @@ export function interpret(
     for (const check of checksWithoutPort(draft)) draft.set(check.at('portIndex'), 0)
     if (draft.at('tty').value === false) draft.set(draft.at('tty'), undefined)
   }
-  // Only now: objections name items by their place.
+  // Sort last, because the rules report list items by their original index.
   sortSets(shapesOf[kind], draft.fields)
   keepReservations(draft)
   return { shown: draft.fields, objections: draft.objections }

@@ -1,4 +1,4 @@
-// Ids and dependencies.
+// Marathon's rules for ids and dependencies.
 import { absolute } from '../ids.ts'
 import type { LocatedValue } from '../located-value.ts'
 import type { Draft } from './draft.ts'
@@ -45,7 +45,10 @@ export function podId(draft: Draft): void {
 
 const partRule = String.raw`'^(([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])\.)*([a-z0-9]|[a-z0-9][a-z0-9\-]*[a-z0-9])|(\.|\.\.)$'`
 
-/** Relative to the group in whose body the app stands, and else to the root: never to the app. */
+/**
+ * Makes dependencies absolute. They are relative to the group in whose body the app appears, or else to the root, never
+ * to the app itself.
+ */
 export function appDependencies(draft: Draft): void {
   const dependencies = draft.at('dependencies')
   const ids = dependencies.items.map(at => {

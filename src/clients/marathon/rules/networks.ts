@@ -1,4 +1,4 @@
-// Networks and ports.
+// Marathon's rules for networks and ports.
 import { LocatedValue } from '../located-value.ts'
 import { atTop, type Draft, fieldOfEach, withFailure } from './draft.ts'
 import { type FieldShapes, shape } from './shape.ts'
@@ -69,13 +69,13 @@ export const endpointsField = list(
 const networksOf = (draft: Draft, mode: string): readonly LocatedValue[] =>
   draft.at('networks').items.filter(network => network.at('mode').text === mode)
 
-/** Of an app as Marathon shows it: its mappings, or its port definitions. */
+/** Returns the port mappings or port definitions of a normalized app. */
 export const portsOfApp = (app: Pick<LocatedValue, 'at'>): readonly LocatedValue[] => [
   ...app.at('container', 'portMappings').items,
   ...app.at('portDefinitions').items,
 ]
 
-/** Marathon chooses those that are 0. */
+/** Returns an app's service ports. Marathon assigns a port to those that are 0. */
 export const servicePortsIn = (app: unknown): readonly LocatedValue[] =>
   portsOfApp(new LocatedValue(app)).map(each => each.at(each.path[0] === 'container' ? 'servicePort' : 'port'))
 
@@ -218,7 +218,7 @@ function mappedPorts(draft: Draft, given: LocatedValue): void {
   draft.set(container.at('portMappings'), mappings)
   if (networksOf(draft, 'container/bridge').length > 0)
     for (const mapping of draft.at('container', 'portMappings').items) draft.fill(mapping.at('hostPort'), 0)
-  // Marathon 1.4 listed the service ports of the mappings here once more. Then nothing is lost.
+  // Marathon 1.4 repeated the mappings' service ports here. Dropping such a copy loses nothing, so it needs no warning.
   const isCopy = definitions.items.every(
     (each, index) => each.at('port').value === given.at(index, 'servicePort').value,
   )

@@ -1,33 +1,34 @@
-// What Marathon does not take as it is written.
+// Describes a part of a definition that Marathon rejects or changes.
 import type { LocatedValue } from '../located-value.ts'
 
 export interface Objection {
   /**
-   * It refuses what is `malformed` ("Invalid JSON") or `invalid` ("Object is not valid"), and answers 500
-   * to what `fails`. It stores what `breaks` it. It accepts what is `unknown` or `changed`, in silence.
+   * Marathon's reaction. It rejects `malformed` ("Invalid JSON") and `invalid` ("Object is not valid"), and answers 500
+   * for `fails`. With `breaks`, it stores the definition and then malfunctions. It silently accepts `unknown` and
+   * `changed`.
    */
   readonly is: 'malformed' | 'invalid' | 'fails' | 'breaks' | 'unknown' | 'changed'
   readonly path: LocatedValue['path']
-  /** A sentence for people. It quotes no environment, command or address: they may hold secrets. */
+  /** The message for the user. It never quotes environment values, commands or addresses, which may hold secrets. */
   readonly message: string
   readonly advice: string
-  /** Marathon's own words, which may quote anything. */
+  /** Marathon's own error text, which may quote any value. */
   readonly reason?: string
-  /** The path in Marathon's answer, where that is not the place to correct. */
+  /** The path that Marathon's response names, if it differs from the field to correct. */
   readonly reportedAt?: LocatedValue['path']
-  /** The setting of the cluster that decides. */
+  /** The cluster setting on which this issue depends. */
   readonly dependsOn?: string
-  /** Older versions accept it. */
+  /** The first minor version of Marathon with this issue. Older versions accept the value. */
   readonly since?: number
-  /** For a value of another type. */
+  /** The expected type, if the value has the wrong one. */
   readonly expected?: string
-  /** For an unknown field: those that exist in its place. */
+  /** The valid field names at this position, if the field is unknown. */
   readonly known?: readonly string[]
 }
 
 export const isRefusal = ({ is }: Objection): boolean => is !== 'unknown' && is !== 'changed'
 
-/** `mem`, or `ports[0]`. */
+/** Formats the end of a path, such as `mem` or `ports[0]`. */
 export function fieldName(path: Objection['path']): string {
   const last = path.at(-1) ?? 'The definition'
   return typeof last === 'number' ? `${fieldName(path.slice(0, -1))}[${last}]` : last

@@ -1,4 +1,4 @@
-// The role of an app or pod, and the roles whose resources it accepts.
+// Marathon's rules for the role of an app or pod, and for the resource roles that it accepts.
 import { groupsAround } from '../ids.ts'
 import type { Draft } from './draft.ts'
 import { hasRoles, type MarathonSettings } from './settings.ts'
@@ -7,7 +7,7 @@ import { isResident } from './volumes.ts'
 
 export const roleField = shape.text({ min: 1, since: 9 })
 
-/** The first is the one that it gets if it names none. */
+/** Returns the roles that an app with this id may have. The first is the default. */
 export function possibleRoles(id: string, settings: MarathonSettings): readonly [string, ...string[]] {
   const [top] = groupsAround(id)
   if (top === undefined || !hasRoles(settings)) return [settings.role]
@@ -20,7 +20,7 @@ export function roleRules(draft: Draft): void {
   const [role, id] = [draft.at('role'), draft.at('id').text ?? '']
   const [top] = groupsAround(id)
   const [usual, ...others] = possibleRoles(id, draft.settings)
-  // In the body of a group, it has no choice. It may always keep the role that it has.
+  // An app in the body of a group must have the default role. An existing app may always keep its current role.
   const valid = new Set([usual, ...(draft.group === undefined ? others : []), draft.before.at('role').text ?? usual])
   const setting = { dependsOn: top === undefined ? '--mesos_role' : `enforceRole of ${top}, and --mesos_role` }
   if (role.text && !valid.has(role.text))
@@ -64,7 +64,7 @@ function checkAccepted(draft: Draft, own: string, setting: { readonly dependsOn?
     )
   }
   if (draft.settings.minor !== 9 || foreign.length === 0) return
-  // Marathon 1.9 removes what later versions refuse.
+  // Marathon 1.9 silently removes the roles that later versions reject.
   const kept = roles.filter(at => !foreign.includes(at)).map(({ text }) => text)
   draft.set(accepted, kept.length > 0 ? kept : { app: ['*'], pod: undefined }[kind])
 }

@@ -1,4 +1,4 @@
-// How many instances run, and how they are replaced.
+// Marathon's rules for how many instances run, and how they are replaced.
 import type { LocatedValue } from '../located-value.ts'
 import { appConstraintsField, podConstraintsField } from './constraints.ts'
 import { asDouble, atTop, type Draft } from './draft.ts'
@@ -68,7 +68,7 @@ const oneUser = "write 0: two instances can't share a volume"
 
 export function appScheduling(draft: Draft): void {
   const external = volumesOf(draft, 'external')
-  // Marathon checks what is written beside `residency` before it drops that.
+  // Marathon validates an app that has `residency` as resident, even though it drops that field afterwards.
   const stays = isResident(draft) || draft.written.at('residency').isThere
   if (stays || external.some(volume => volume.at('external', 'provider').text === 'dvdi'))
     needZero(draft, draft.at('upgradeStrategy', 'maximumOverCapacity'), oneUser)

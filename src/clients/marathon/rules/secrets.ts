@@ -1,4 +1,4 @@
-// The environment, and secrets.
+// Marathon's rules for environment variables and secrets.
 import { isObject } from '../../../base/same-json.ts'
 import type { LocatedValue } from '../located-value.ts'
 import type { Draft } from './draft.ts'

@@ -1,21 +1,21 @@
-// What differs from one Marathon to another.
+// The settings that differ from one Marathon installation to another.
 
 export interface MarathonSettings {
-  /** 11 for Marathon 1.11. */
+  /** The minor version, such as 11 for Marathon 1.11. */
   readonly minor: number
-  /** Its own; `*` if it has none. */
+  /** Marathon's own Mesos role, or `*` if it has none. */
   readonly role: string
   readonly features: readonly string[]
   readonly defaultNetwork: string | undefined
   readonly bridgeName: string
-  /** From these it chooses service ports. */
+  /** The range from which Marathon assigns service ports. */
   readonly servicePorts: readonly [from: number, below: number]
   readonly newGroupsEnforceRole: boolean
-  /** `enforceRole` of the top-level groups that exist, by id. */
+  /** The `enforceRole` value of each existing top-level group, by id. */
   readonly enforceRole: ReadonlyMap<string, boolean>
 }
 
-/** An empty Marathon of DC/OS 2.2 (dcos/dcos packages/marathon/extra/marathon.sh). */
+/** The settings of a fresh Marathon on DC/OS 2.2 (dcos/dcos packages/marathon/extra/marathon.sh). */
 export const dcosSettings: MarathonSettings = {
   minor: 11,
   role: 'slave_public',
@@ -29,7 +29,7 @@ export const dcosSettings: MarathonSettings = {
 
 export const hasRoles = ({ minor }: MarathonSettings): boolean => minor >= 9
 
-/** What a group has of its own. What a file leaves out is undefined: Marathon keeps it. */
+/** A group's own settings. A field that a file omits is undefined, and Marathon keeps its current value. */
 export interface GroupSettings {
   readonly id: string
   readonly enforceRole?: boolean | undefined

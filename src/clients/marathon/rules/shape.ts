@@ -6,19 +6,19 @@ import { fieldName, type Objection } from './objection.ts'
 interface Options {
   readonly required?: true
   readonly default?: Json
-  /** The default before this minor version. */
+  /** An older default, which applied before the given minor version. */
   readonly formerly?: readonly [minor: number, value: Json]
   /** The minor version that introduced the field. */
   readonly since?: number
-  /** Of a number, or of the length of a text or list. */
+  /** The minimum of a number, or the minimum length of a text or list. */
   readonly min?: number
   readonly max?: number
   readonly pattern?: Pattern
-  /** Otherwise an empty list or map is like none. */
+  /** Keeps an empty list or map. By default, an empty one is treated as absent. */
   readonly keepsEmpty?: true
-  /** Order and repetitions mean nothing. */
+  /** True if the list's order and duplicates don't matter. */
   readonly isSet?: true
-  /** Otherwise Marathon reads anything that is no object as an empty one. */
+  /** Rejects values that are not objects. By default, Marathon reads them as an empty object. */
   readonly strict?: true
 }
 
@@ -60,10 +60,10 @@ export const shape = {
   long: simple('long', { min: 0 }),
   port: simple('int', { min: 0, max: 65_535 }),
   flag: simple('flag'),
-  /** These two are written by Marathon, and are no part of a definition. */
+  /** `date` and `status` fields are written by Marathon, and are not part of a definition. */
   date: simple('date'),
   status: simple('status'),
-  /** In any letter case. */
+  /** One of the given words, matched case-insensitively. */
   word: (words: readonly string[], options: Options = {}): Plain => ({ type: 'word', words, ...options }),
   list: (of: Shape, options: Options = {}): Plain => ({ type: 'list', of, ...options }),
   set: (of: Shape, options: Options = {}): Plain => ({ type: 'list', of, isSet: true, ...options }),
@@ -91,7 +91,7 @@ export const hasNothing = (value: unknown): boolean =>
 export const isLikeNone = (of: Shape, value: unknown): boolean =>
   (of.type === 'list' || of.type === 'map') && !of.keepsEmpty && hasNothing(value)
 
-/** Marathon's name for the type, ours, and what to write. */
+/** For each type: Marathon's name for it, our name for it, and the advice to give. */
 const types = {
   text: ['jsstring', 'text', 'write one value in quotes'],
   number: ['jsnumber', 'a number', 'write a number, without quotes or a unit'],
@@ -103,7 +103,10 @@ const types = {
   map: ['jsobject', 'an object', 'write {"name": "value"}'],
 } as const
 
-/** Returns copies with defaults, and without unknown fields. A wrong value stays as it is. */
+/**
+ * Validates values, and returns copies with defaults added and unknown fields removed. An invalid value is left as it
+ * is.
+ */
 export class ShapeReader {
   readonly objections: Objection[] = []
   readonly #minor: number
@@ -123,7 +126,7 @@ export class ShapeReader {
       case 'flag':
         return typeof value === 'boolean' ? value : this.#wrongType(at, 'flag')
       case 'text':
-        // Where an object may stand instead, Marathon asks for that.
+        // If the field may also be an object, Marathon's error asks for an object.
         if (typeof value !== 'string') return this.#wrongType(at, 'text', given === of ? undefined : 'jsobject')
         if (this.#hasLength(of, at, value.length)) this.#match(of, at, value)
         return value

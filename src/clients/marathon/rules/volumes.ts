@@ -1,4 +1,4 @@
-// Volumes.
+// Marathon's rules for volumes.
 import { isDeepStrictEqual } from 'node:util'
 import type { LocatedValue } from '../located-value.ts'
 import { isJavaPattern } from './constraints.ts'
@@ -76,7 +76,7 @@ export const volumeMountsField = list(
   object({ name: name(required), mountPath: path(required), readOnly: flag({ default: false }) }),
 )
 
-/** Of an app or a pod. */
+/** Returns the persistent or external volumes of an app or a pod. */
 export const volumesOf = (top: Pick<LocatedValue, 'at'>, type: 'persistent' | 'external'): readonly LocatedValue[] =>
   [...top.at('container', 'volumes').items, ...top.at('volumes').items].filter(volume => volume.at(type).isThere)
 
@@ -247,7 +247,7 @@ export function podVolumes(draft: Draft): void {
   }
 }
 
-/** What is reserved together with a persistent volume, by the field that asks for it. */
+/** Returns the resources that are reserved together with a persistent volume, keyed by the field that requests them. */
 function reservations(top: Pick<LocatedValue, 'at'>): Readonly<Record<string, unknown>> {
   const isPod = top.at('containers').isThere
   const parts = isPod ? fieldOfEach(top.at('containers').items, 'resources') : [top]

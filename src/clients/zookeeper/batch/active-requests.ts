@@ -18,14 +18,14 @@ export class ActiveRequests {
     this.#bytes += bytes
   }
 
-  /** Waits until one more fits. @throws the first error, once all have ended */
+  /** Waits until another request of this size fits. @throws the first error, after all requests have ended */
   async room(bytes: number): Promise<void> {
     const { requests, bytes: most } = this.#limit
     while (this.#all.length > 0 && (this.#all.length >= requests || this.#bytes + bytes > most)) await this.#oldest()
     if (this.#failed) await this.drained()
   }
 
-  /** @throws the first error, once all have ended */
+  /** Waits until all requests have ended. @throws the first error among them */
   async drained(): Promise<void> {
     while (this.#all.length > 0) await this.#oldest()
     if (this.#failed) throw this.#failed.why

@@ -17,17 +17,17 @@ import { op, xidOf } from './protocol.ts'
 import { Window } from './window.ts'
 
 export interface BatchClientOptions {
-  /** Tried in this order. */
+  /** The servers to try, in order. */
   readonly dial: readonly Server[]
-  /** Milliseconds: the session's time-out, and the longest silence. */
+  /** The session timeout, which also limits how long the server may stay silent. */
   readonly timeoutMs: number
-  /** `user:password` of the digest scheme. */
+  /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
 }
 
 /**
- * If `error` is 0, `body` is the answer, valid until the call returns. `zxid`: the state that was
- * answered from.
+ * Receives a response. If `error` is 0, `body` holds it, and is valid only during the call. `zxid` is the state from
+ * which the server answered.
  */
 export type Reply = (error: number, body: JuteReader, zxid: bigint) => void
 
@@ -38,7 +38,7 @@ interface Asked {
 }
 
 const nothing = new JuteReader(Buffer.alloc(0))
-/** Requests are sent together, in bytes. */
+/** Buffered requests are sent as soon as they reach this size. */
 const sendAt = 64 * 1024
 
 /** @throws NoServer, AuthFailed */
@@ -65,7 +65,7 @@ export async function openBatchClient({ dial: servers, timeoutMs, auth }: BatchC
 export class BatchClient {
   readonly to: string
   readonly window = new Window()
-  /** Resolves once the session is open and the user accepted. Use `openBatchClient`. */
+  /** Resolves once the session is open and authenticated. Callers should use `openBatchClient`. */
   readonly opened: Promise<void>
   #whenHeard: () => void = () => {}
   readonly #line: Duplex
@@ -84,9 +84,9 @@ export class BatchClient {
   #willSend = false
   readonly #openedAt = performance.now()
   #isClosing = false
-  /** The last transaction that the server had applied when it answered last. */
+  /** The last transaction that the server had applied at its most recent response. */
   zxid = 0n
-  /** Why it ended; undefined while it is open. */
+  /** The reason why the connection ended, or undefined while it is open. */
   why: string | undefined
 
   constructor(line: Duplex, to: string, timeoutMs: number, auth: Secret | undefined) {
@@ -95,7 +95,7 @@ export class BatchClient {
     this.#timeoutMs = timeoutMs
     this.#auth = auth !== undefined
     this.opened = this.#opening.promise
-    this.opened.catch(() => {}) // `openBatchClient` may no longer wait for it
+    this.opened.catch(() => {}) // Avoids an unhandled rejection if `openBatchClient` has stopped waiting.
     line.on('data', (piece: Buffer) => this.#hear(piece))
     line.on('error', error => this.drop(because(error)))
     line.on('end', () => this.drop('closed by the server'))
@@ -118,7 +118,7 @@ export class BatchClient {
     return this.#asked.length - this.#answered
   }
 
-  /** Calls `reply` once, with `connectionLoss` if the connection was lost. */
+  /** Queues a request. `reply` is called exactly once, with `connectionLoss` if the connection was lost. */
   ask(type: number, body: (to: FrameWriter) => void, reply: Reply): void {
     if (this.why !== undefined) {
       reply(code.connectionLoss, nothing, 0n)
@@ -131,7 +131,7 @@ export class BatchClient {
     if (this.#out.waiting >= sendAt) this.send()
     if (this.#willSend || this.#out.waiting === 0) return
     this.#willSend = true
-    // One write costs as much as ten requests, so requests of one turn are sent together.
+    // One write costs as much as ten requests, so all requests of one event loop turn are sent together.
     setImmediate(() => {
       this.#willSend = false
       this.send()
@@ -144,7 +144,7 @@ export class BatchClient {
     this.ask(type, to => (hasFlag ? to.string(path).boolean(false) : to.string(path)), reply)
   }
 
-  /** Returns a copy of the answer's body. @throws ZooKeeperError */
+  /** Sends a request and returns a copy of the response body. @throws ZooKeeperError */
   call(type: number, what: string, body: (to: FrameWriter) => void): Promise<JuteReader> {
     return new Promise((resolve, reject) => {
       this.ask(type, body, (error, from) => {
@@ -154,7 +154,7 @@ export class BatchClient {
     })
   }
 
-  /** Later reads see everything that was committed before. Uses no zxid. */
+  /** Makes later reads see everything committed so far. It does not consume a zxid. */
   async sync(): Promise<void> {
     await this.call(op.sync, 'sync', to => to.string('/'))
   }
@@ -170,13 +170,13 @@ export class BatchClient {
     if (this.why === undefined) {
       const late = () => new Failed('no answer to the end of the session')
       const closed = this.call(op.closeSession, 'close', () => {})
-      // Without an answer, the servers will expire it.
+      // If the server does not answer, the session will expire anyway.
       await withTimeLimit(this.#timeoutMs / 6, closed, late).catch(() => {})
     }
     this.drop('closed here')
   }
 
-  /** Every unanswered request ends with `connectionLoss`. */
+  /** Closes the connection. Every unanswered request ends with `connectionLoss`. */
   drop(why: string): void {
     if (this.why !== undefined) return
     this.why = why
@@ -205,10 +205,7 @@ export class BatchClient {
     if (this.why === undefined) this.#whenHeard()
   }
 
-  /**
-   * Calls `askMore` now and after each piece of answers, until `done` settles. @throws what `done`
-   * rejects with
-   */
+  /** Calls `askMore` now and after each chunk of responses, until `done` settles. @throws if `done` rejects */
   async askWhileHearing(askMore: () => void, done: Promise<void>): Promise<void> {
     this.#whenHeard = askMore
     try {
@@ -228,7 +225,7 @@ export class BatchClient {
     if (!this.#auth) this.#opening.resolve()
   }
 
-  /** xid, zxid and error follow the frame's length. */
+  /** Handles one response. The frame starts with its length, xid, zxid and error code. */
   #answer(frame: Buffer, now: number): void {
     const xid = frame.readInt32BE(4)
     const zxid = frame.readBigInt64BE(8)

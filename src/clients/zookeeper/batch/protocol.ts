@@ -22,7 +22,7 @@ export const op = {
   closeSession: -11,
 } as const
 
-/** Reserved xids. */
+/** The request ids (xids) that ZooKeeper reserves for special messages. */
 export const xidOf = { watch: -1, ping: -2, auth: -4 } as const
 
 export const readAcl = (from: JuteReader): readonly Acl[] => from.acls() ?? []
@@ -36,8 +36,8 @@ export function writeAcl(to: FrameWriter, acl: readonly Acl[]): FrameWriter {
 export const readNames = (from: JuteReader): readonly ByteString[] => from.vector(() => from.string()) ?? []
 
 /**
- * The first change that failed; undefined if none did. In a MultiResponse the others have the code
- * 0 or -2.
+ * Returns the first failed operation in a MultiResponse, or undefined if none failed. The other operations have the
+ * code 0 or -2.
  */
 export function firstRefused(from: JuteReader): { readonly index: number; readonly code: number } | undefined {
   for (let index = 0; ; index++) {

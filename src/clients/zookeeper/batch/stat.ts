@@ -3,7 +3,7 @@
 
 export const statBytes = 68
 
-/** Whether its data or list of children changed after this zxid. ACLs don't count. */
+/** True if the znode's data or list of children changed after this zxid. ACL changes don't count. */
 export function changedAfter(stat: Buffer, zxid: bigint): boolean {
   return stat.readBigInt64BE(0) > zxid || stat.readBigInt64BE(8) > zxid || stat.readBigInt64BE(60) > zxid
 }
@@ -15,19 +15,21 @@ export const mtimeOf = (stat: Buffer): number => Number(stat.readBigInt64BE(24))
 export const dataVersionOf = (stat: Buffer): number => stat.readInt32BE(32)
 const cversionOf = (stat: Buffer): number => stat.readInt32BE(36)
 export const aversionOf = (stat: Buffer): number => stat.readInt32BE(40)
-/** Also 0 for containers and TTL znodes, which the API does not tell from persistent ones. */
+/**
+ * Returns the owning session, or 0. Containers and TTL znodes also give 0, because the API shows them as persistent.
+ */
 export const ownerOf = (stat: Buffer): bigint => stat.readBigUInt64BE(44)
 export const childrenOf = (stat: Buffer): number => stat.readInt32BE(56)
 
 /**
- * Children ever created, which is the next sequential number. The server shows 2 × created −
- * children (PrepRequestProcessor.java).
+ * Returns the number of children ever created, which is the next sequential number. The server reports cversion as 2 ×
+ * created − children (PrepRequestProcessor.java).
  */
 export const createdOf = (stat: Buffer): number => (cversionOf(stat) + childrenOf(stat)) / 2
 
 const fingerprintBytes = 36
 
-/** Changes with the znode's data, ACL and list of children. */
+/** A fingerprint is the part of a stat that changes with the znode's data, ACL or list of children. */
 export const fingerprints = {
   bytes: fingerprintBytes,
   write(stat: Buffer, into: Buffer, at: number): void {

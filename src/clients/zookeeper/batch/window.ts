@@ -6,7 +6,7 @@
  */
 const largest = 512
 const smallest = 64
-/** In ms above the quickest answer. Our own requests alone don't take that long. */
+/** The tolerated delay above the quickest response. Our own requests alone never cause that much. */
 const maxQueueingMs = 60
 
 export class Window {
@@ -14,7 +14,7 @@ export class Window {
   #quickest = Number.POSITIVE_INFINITY
   #halvedAt = Number.NEGATIVE_INFINITY
 
-  /** Both in ms. */
+  /** Adjusts the window after a response. Both arguments are in milliseconds. */
   answered(took: number, now: number): void {
     if (took < this.#quickest) this.#quickest = took
     if (took > this.#quickest * 4 + maxQueueingMs) {

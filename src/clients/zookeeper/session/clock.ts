@@ -2,9 +2,9 @@
 import { uptime } from 'node:os'
 
 export interface SessionClock {
-  /** In ms. Must continue while the machine is suspended: servers don't wait. */
+  /** Returns the time in ms. It must keep running while the machine is suspended, because the servers' timeouts do. */
   monotonic(): number
 }
 
-/** /proc/uptime has CLOCK_BOOTTIME. `performance.now()` would stand still during sleep. */
+/** Uses /proc/uptime, which follows CLOCK_BOOTTIME. `performance.now()` would stand still during sleep. */
 export const bootClock: SessionClock = { monotonic: () => uptime() * 1000 }

@@ -15,18 +15,18 @@ export type SessionState =
   | { readonly is: 'connected'; readonly to: string }
   /** No server can be reached; the session may still exist. We keep trying. */
   | { readonly is: 'suspended' }
-  /** A server said so. Final. */
+  /** A server reported that the session has expired. This state is final. */
   | { readonly is: 'expired' }
   | { readonly is: 'closed' }
 
 export interface SessionOptions {
-  /** Tried in this order. */
+  /** The servers to try, in order. */
   readonly dial: readonly Server[]
-  /** Silence after which the servers end the session. They limit it to 2 to 20 of their ticks. */
+  /** The silence after which the servers expire the session. They clamp it to between 2 and 20 ticks. */
   readonly timeoutMs: number
   /** Resume this session instead of opening one. */
   readonly resume?: Credentials
-  /** `user:password` of the digest scheme. */
+  /** The credentials for the digest scheme, as `user:password`. */
   readonly auth?: Secret
   readonly clock: SessionClock
 }
@@ -34,19 +34,19 @@ export interface SessionOptions {
 /** A request without an answer yet, even if nobody waits for it any more. */
 interface Asked {
   readonly sentAt: number
-  /** The client forgets a request if it could not read its answer, so we remember it. */
+  /** The library forgets a request whose response it could not read, so we keep this callback to fail it. */
   fail(answer: { readonly code: number }): void
 }
 
 /**
- * As parts of the session time-out: ping after a third without requests, and drop the connection
- * after another third without an answer.
+ * Fractions of the session timeout: ping after a third without requests, and drop the connection after another third
+ * without a response.
  */
 const askAfter = 1 / 3
 const silence = 1 / 3
-/** Time for one server, so that a frozen one leaves time for the others. */
+/** The fraction of the session timeout that each server gets, so that a frozen one leaves time for the others. */
 const handshake = 1 / 6
-/** In ms, between two rounds through all servers. */
+/** The pause between two rounds through all servers. */
 const reconnectDelayMs = 100
 
 export class Connection {
@@ -66,7 +66,7 @@ export class Connection {
   #isClosing = false
   #connectedAt = 0
   #requests = 0
-  /** Ends the current handshake. */
+  /** The handshake in progress, with a callback that ends it. */
   #shaking:
     | { readonly server: Server; readonly sentAt: number; readonly over: (why: string | undefined) => void }
     | undefined
@@ -107,14 +107,12 @@ export class Connection {
     return this.#timeoutMs
   }
 
-  /**
-   * From this time on the servers may have expired the session. Only committed changes extend it.
-   */
+  /** The time after which the servers may have expired the session. Only committed changes extend it. */
   get aliveUntil(): number {
     return aliveUntil(this.#proof, this.#timeoutMs)
   }
 
-  /** Returns a function that unsubscribes. */
+  /** Subscribes to state changes, and returns a function that unsubscribes. */
   listen(listener: (state: SessionState) => void): () => void {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
@@ -131,9 +129,7 @@ export class Connection {
       throw new NoServer(`No ZooKeeper server answered (${this.#candidates.account || 'none tried'})`)
   }
 
-  /**
-   * Waits for a connection first. @throws ConnectionLost, which tells whether the request was sent
-   */
+  /** Waits for a connection and sends the request. @throws ConnectionLost, which says whether the request was sent */
   async ask<T>(request: Request<T>, milliseconds: number): Promise<T> {
     const { what, commits } = request
     const until = this.clock.monotonic() + milliseconds
@@ -180,7 +176,7 @@ export class Connection {
     )
   }
 
-  /** Waits for the server to confirm it. No requests are possible afterwards. */
+  /** Closes the session and waits for the server to confirm. No requests are possible afterwards. */
   async closeSession(milliseconds: number): Promise<void> {
     const until = this.clock.monotonic() + milliseconds
     await this.#until(() => this.#asked.size === 0 || this.#state.is !== 'connected', milliseconds)
@@ -192,7 +188,7 @@ export class Connection {
     await this.#until(isOver, until - this.clock.monotonic())
   }
 
-  /** Final. Only the first call counts. */
+  /** Ends the connection for good. Later calls do nothing. */
   end(state: SessionState & { is: 'expired' | 'closed' }, why: ZooKeeperError): void {
     if (this.#end) return
     this.#end = why
@@ -238,7 +234,7 @@ export class Connection {
         logOperation({ kind: 'zk', node: server.name, purpose: 'opening a session' }, startedAt, 'ok')
         continue
       }
-      // Servers that are down are tried ten times a second.
+      // Log only new reasons, because servers that are down are retried ten times a second.
       const isNews = this.#candidates.putLast(server, because(failure))
       if (isNews && !this.#end) logFailedAttempt(server, 'opening a session', startedAt, failure)
       if (this.#candidates.exhausted) await this.#until(() => false, reconnectDelayMs)
@@ -246,7 +242,7 @@ export class Connection {
     this.#searching = false
   }
 
-  /** Undefined once the session is open, otherwise why it failed. */
+  /** Tries one server. Returns undefined once the session is open, otherwise the reason for the failure. */
   async #try(server: Server): Promise<string | undefined> {
     const milliseconds = this.#timeoutMs * handshake
     const until = this.clock.monotonic() + milliseconds
@@ -309,7 +305,7 @@ export class Connection {
     if (oldest && quiet > this.#timeoutMs * silence) {
       this.lines.drop(`silent for ${Math.round(now - this.#heardAt)} ms`)
     } else if (!oldest && now - this.#sentAt > this.#timeoutMs * askAfter) {
-      // `gone` reports a lost connection; nobody waits for the ping itself.
+      // Ignore the result: `gone` reports a lost connection, and nobody waits for the ping itself.
       this.ask(ping, this.#timeoutMs).catch(() => {})
     }
   }

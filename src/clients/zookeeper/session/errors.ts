@@ -15,12 +15,12 @@ export class NotEmpty extends ZooKeeperError {}
 export class NoAuth extends ZooKeeperError {}
 /** The server did not accept user and password. */
 export class AuthFailed extends ZooKeeperError {}
-/** A server said so. Its ephemeral znodes are gone too. */
+/** A server reported that the session has expired. Its ephemeral znodes are gone too. */
 export class SessionExpired extends ZooKeeperError {}
 /** No server opened a session in time. The message has each server's answer. */
 export class NoServer extends ZooKeeperError {}
 
-/** If `sent` is false, the request had no effect; otherwise nobody can tell. */
+/** The connection was lost. If `sent` is false, the request had no effect. Otherwise its outcome is unknown. */
 export class ConnectionLost extends ZooKeeperError {
   readonly sent: boolean
   constructor(message: string, sent: boolean, cause?: unknown) {
@@ -29,7 +29,7 @@ export class ConnectionLost extends ZooKeeperError {
   }
 }
 
-/** Of apache/zookeeper `KeeperException.Code`. */
+/** The error codes of apache/zookeeper `KeeperException.Code`. */
 export const code = {
   connectionLoss: -4,
   noNode: -101,
@@ -53,7 +53,7 @@ const answers = new Map<number, readonly [typeof ZooKeeperError, words: string]>
   [code.authFailed, [AuthFailed, 'authentication failed']],
 ])
 
-/** `what` names the request, for example `create /a`. */
+/** Converts an error code to an error. `what` names the request, for example `create /a`. */
 export function errorOf(error: number, what: string, lineWent: string): ZooKeeperError {
   if (error === code.connectionLoss) return new ConnectionLost(`${what}: the connection was lost (${lineWent})`, true)
   const [Class, words] = answers.get(error) ?? [ZooKeeperError, `error ${error}`]

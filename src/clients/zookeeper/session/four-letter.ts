@@ -4,24 +4,23 @@ import type { Duplex } from 'node:stream'
 import { Failed } from '../../../base/errors.ts'
 import { withTimeLimit } from '../../../base/time-limit.ts'
 
-/** In bytes. */
 const longest = 1024 * 1024
 
 const modes = ['leader', 'follower', 'observer', 'standalone', 'read-only'] as const
 
-/** A server by itself leads, too. */
+/** A standalone server also counts as the leader. */
 export const leads = (mode: string | undefined): boolean => mode === 'leader' || mode === 'standalone'
 
 export interface ServerState {
   readonly mode: (typeof modes)[number]
   /** The last transaction that the server has applied. */
   readonly zxid: bigint
-  /** For example `3.4.14`. */
+  /** The server's version, such as `3.4.14`. */
   readonly version: string | undefined
   readonly znodes?: number
 }
 
-/** The server answers, but not to this word. */
+/** The server is up, but this four-letter word is not in its whitelist. */
 export class WordRefused extends Failed {
   override readonly name = 'WordRefused'
 }
@@ -30,20 +29,23 @@ export class NotServing extends Failed {
   override readonly name = 'NotServing'
 }
 
-/** @throws NotServing, Error for a strange answer, or what the connection threw */
+/**
+ * Sends `srvr` and parses the response.
+ * @throws NotServing, Error for an unexpected response, or the connection's error
+ */
 export const askSrvr = async (line: Duplex, milliseconds: number): Promise<ServerState> =>
   parseSrvr(await ask(line, 'srvr', milliseconds))
 
-/** By ZooKeeper's names, e.g. `zk_avg_latency`. */
+/** The values that `mntr` reports, keyed by ZooKeeper's names, such as `zk_avg_latency`. */
 export type Counters = ReadonlyMap<string, string>
 
-/** @throws like `askSrvr` */
+/** Sends `mntr` and parses the response. @throws the same errors as `askSrvr` */
 export const askMntr = async (line: Duplex, milliseconds: number): Promise<Counters> =>
   parseMntr(await ask(line, 'mntr', milliseconds))
 
 /**
- * Destroys the connection afterwards. The writing side stays open until then, because some servers
- * close only after everything was read.
+ * Sends the word, reads the response and destroys the connection. The writing side stays open until then, because some
+ * servers close only after everything was read.
  */
 async function ask(line: Duplex, word: 'srvr' | 'mntr', milliseconds: number): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
@@ -67,7 +69,7 @@ async function ask(line: Duplex, word: 'srvr' | 'mntr', milliseconds: number): P
   }
 }
 
-/** Texts of apache/zookeeper `AbstractFourLetterCommand.ZK_NOT_SERVING` and `NopCommand`. */
+/** Throws for the error texts of apache/zookeeper `AbstractFourLetterCommand.ZK_NOT_SERVING` and `NopCommand`. */
 function answered(word: string, text: string): string {
   if (text.includes('not currently serving requests')) throw new NotServing('ZooKeeper is up but has no quorum')
   if (text.includes('is not in the whitelist'))
@@ -76,7 +78,7 @@ function answered(word: string, text: string): string {
   return text
 }
 
-/** Lines of key, TAB and value. */
+/** Parses lines that consist of a key, a tab and a value. */
 export const parseMntr = (text: string): Counters =>
   new Map(
     text

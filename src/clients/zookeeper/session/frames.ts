@@ -10,7 +10,7 @@ export class NotZooKeeper extends Failed {
   override readonly name = 'NotZooKeeper'
 }
 
-/** Frames include their length. @throws NotZooKeeper for an impossible length */
+/** Splits a byte stream into frames, each including its length prefix. @throws NotZooKeeper for an impossible length */
 export class Frames {
   #chunks: Buffer[] = []
   #length = 0

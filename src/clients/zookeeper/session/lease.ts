@@ -1,36 +1,41 @@
-// Computes until when a ZooKeeper session surely lives.
-// The leader expires a session that it has not heard of for the time-out. It hears of it at
-// handshakes, and from each follower twice a tick (apache/zookeeper `Leader.lead`, `LearnerHandler`
-// PING and REVALIDATE). A read proves nothing: a follower cut off from the leader still answers
-// reads. A committed request proves that follower and leader are connected, so that all reports
-// sent before it have arrived.
+// Computes until when a ZooKeeper session is guaranteed to be alive. The leader expires a session that it has not heard
+// of for the timeout. It hears of it at handshakes, and from each follower twice a tick (apache/zookeeper
+// `Leader.lead`, `LearnerHandler` PING and REVALIDATE). A read proves nothing, because a follower cut off from the
+// leader still answers reads. A committed request proves that follower and leader are connected, so all reports sent
+// before it have arrived.
 
 interface Answered {
   readonly sentAt: number
   readonly answeredAt: number
 }
 
-/** In ms of the session's clock. */
+/** Evidence that a session is alive. Times are in milliseconds on the session's clock. */
 export interface Lease {
   /** The leader heard of the session at this time or later. */
   readonly heardSince: number
-  /** Answered so long ago that it was reported: the next committed request proves it. */
+  /**
+   * A request answered long enough ago that the follower has reported it to the leader. The next committed request
+   * proves that the report arrived.
+   */
   readonly reported: Answered | undefined
-  /** Answered, but perhaps not reported yet. */
+  /** A request that was answered, but perhaps not reported to the leader yet. */
   readonly fresh: Answered | undefined
 }
 
-/** Followers report each half tick. A time-out has 2 to 20 ticks, usually 10 or more. */
+/**
+ * The fraction of the timeout within which a follower reports. Followers report every half tick, and a timeout has 2 to
+ * 20 ticks, usually 10 or more.
+ */
 const report = 1 / 10
-/** Reserve for clocks that run at different speeds. */
+/** A safety margin for clocks that run at different speeds. */
 const drift = 1 / 20
 
-/** `sentAt`: when the handshake was sent. */
+/** Returns the lease after a successful handshake that was sent at `sentAt`. */
 export function afterHandshake(proof: Lease | undefined, sentAt: number): Lease {
   return { heardSince: Math.max(proof?.heardSince ?? sentAt, sentAt), reported: undefined, fresh: undefined }
 }
 
-/** `committed`: it was a change and succeeded. */
+/** Returns the lease after a response. `committed` is true if the request was a change and succeeded. */
 export function afterAnswer(
   proof: Lease,
   answer: Answered & { readonly committed: boolean },
@@ -47,5 +52,5 @@ export function afterAnswer(
   }
 }
 
-/** From this time on the session may be gone, and somebody else may own its ephemeral znodes. */
+/** Returns the time after which the session may have expired, and somebody else may own its ephemeral znodes. */
 export const aliveUntil = (proof: Lease, timeoutMs: number): number => proof.heardSince + timeoutMs * (1 - drift)

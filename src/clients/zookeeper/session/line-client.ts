@@ -12,12 +12,12 @@ import { Frames, isHandshakeAnswer, NotZooKeeper } from './frames.ts'
  * mode 0600.
  */
 export interface Credentials {
-  /** 16 hex digits. */
+  /** The session id, as 16 hex digits. */
   readonly id: string
-  /** 32 hex digits. */
+  /** The session password, as 32 hex digits. */
   readonly password: string
   /**
-   * 16 hex digits. Servers that are behind this zxid refuse the session, so that nothing older is
+   * The last zxid seen, as 16 hex digits. Servers that are behind it refuse the session, so that no older state is
    * read.
    */
   readonly lastZxid: string
@@ -28,7 +28,7 @@ export interface LineEvents {
   expired(): void
   authFailed(): void
   heard(): void
-  /** The connection is destroyed, and every request on it failed. */
+  /** Called after the connection was destroyed and every request on it has failed. */
   gone(why: string): void
 }
 
@@ -114,7 +114,7 @@ export class LineClient {
     manager.onSocketConnected()
   }
 
-  /** Nothing that was asked on this connection is sent again. */
+  /** Destroys the connection and fails its requests. None of them is sent again. */
   drop(why: string): void {
     const line = this.#line
     if (!line) return

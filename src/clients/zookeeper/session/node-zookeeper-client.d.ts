@@ -11,16 +11,15 @@ declare module 'node-zookeeper-client' {
   }
 
   export interface ConnectionManager {
-    /** Called to connect. We replace it. */
+    /** The library calls this to connect. We replace it. */
     connect(): void
     socket: LineLike | undefined
     /**
-     * Part of an incomplete frame. The original keeps it after a lost connection, and fails on the
-     * next one.
+     * The start of an incomplete frame. The library keeps it after a lost connection, and then fails on the next one.
      */
     pendingBuffer: Buffer | null
     zxid: Buffer
-    /** Unsent requests. The original sends them on the next connection, however late. */
+    /** Unsent requests. The library would send them on the next connection, however late. */
     readonly packetQueue: { shift(): Packet | undefined }
     setState(state: number): void
     onSocketConnected(): void
@@ -43,9 +42,7 @@ declare module 'node-zookeeper-client' {
     readonly pzxid: Buffer
   }
 
-  /**
-   * The original's builder methods turn version 0 into "any version", so we fill `ops` ourselves.
-   */
+  /** The library's builder methods turn version 0 into "any version", so we fill `ops` ourselves. */
   export type Op =
     | {
         readonly type: 1

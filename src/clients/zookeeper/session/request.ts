@@ -7,14 +7,14 @@ export interface Callback<T> {
 }
 
 export interface Request<T> {
-  /** For messages, for example `create /a`. */
+  /** A description for messages, such as `create /a`. */
   readonly what: string
   /** Whether an answer means that a quorum has committed a change. */
   readonly commits: boolean
   send(client: Client, answer: Callback<T>): void
 }
 
-/** A ping. */
+/** A cheap read that keeps the session alive. */
 export const ping: Request<void> = {
   what: 'ask /',
   commits: false,

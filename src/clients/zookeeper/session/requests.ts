@@ -4,7 +4,7 @@ import { ACL, type Stat as ClientStat, type Op } from 'node-zookeeper-client'
 export interface Stat {
   readonly version: number
   readonly czxid: bigint
-  /** 16 hex digits of the session; undefined for a persistent znode. */
+  /** The owning session's id as 16 hex digits, or undefined for a persistent znode. */
   readonly ephemeralOwner: string | undefined
 }
 
@@ -30,7 +30,7 @@ export function pathOf(change: MultiOp): string {
 
 export const openAcl = ACL.OPEN_ACL_UNSAFE
 
-/** Types of apache/zookeeper `ZooDefs.OpCode`. */
+/** Converts a change to the library's format. The type numbers are from apache/zookeeper `ZooDefs.OpCode`. */
 export function opOf(change: MultiOp): Op {
   if ('create' in change)
     return { type: 1, path: change.create, data: change.data, acls: openAcl, mode: modeFlag(change.mode) }

@@ -28,7 +28,7 @@ export class Candidates {
     return first
   }
 
-  /** After it failed or fell silent. Returns whether that reason is news. */
+  /** Moves a server that failed or fell silent to the end. Returns true if the reason is new. */
   putLast(server: Server, why: string): boolean {
     const isNews = this.#triedSinceGrant < this.#order.length || this.#failures.get(server.name) !== why
     this.#order = [...this.#order.filter(other => other !== server), server]
@@ -41,18 +41,18 @@ export class Candidates {
     this.#triedSinceGrant = 0
   }
 
-  /** All servers failed: wait a moment. */
+  /** True if all servers have just failed, so the caller should pause. */
   get exhausted(): boolean {
     return this.#triedSinceGrant > 0 && this.#triedSinceGrant % this.#order.length === 0
   }
 
-  /** For error messages. */
+  /** Each server's last failure, for error messages. */
   get account(): string {
     return [...this.#failures].map(([name, why]) => `${name}: ${why}`).join('; ')
   }
 }
 
-/** Destroys a connection that comes too late. */
+/** Connects to a server within the time limit. A connection that arrives too late is destroyed. */
 export async function dialServer(server: Server, milliseconds: number): Promise<Duplex> {
   const late = () => new Failed(`no connection within ${Math.round(milliseconds)} ms`)
   return withTimeLimit(milliseconds, server.connect(milliseconds), late, line => {
@@ -61,7 +61,10 @@ export async function dialServer(server: Server, milliseconds: number): Promise<
   })
 }
 
-/** A `Failed` is the client's own text about a connection or a handshake. */
+/**
+ * Logs a failed attempt. The message of a `Failed` is the client's own text about a connection or handshake, so it can
+ * be logged.
+ */
 export const logFailedAttempt = ({ name }: Server, purpose: string, startedAt: number, error: unknown): void =>
   logOperation(
     { kind: 'zk', node: name, purpose },
@@ -69,5 +72,5 @@ export const logFailedAttempt = ({ name }: Server, purpose: string, startedAt: n
     error instanceof Failed ? `failed: ${error.message.split(':')[0]}` : formatForLog(error),
   )
 
-/** Behind a colon, the reason may quote an answer. */
+/** Formats a lost connection for the debug log. Text after a colon is cut, because it may quote a response. */
 export const formatLoss = (why: string): string => `lost: ${why.split(':')[0]}`

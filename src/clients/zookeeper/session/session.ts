@@ -50,13 +50,13 @@ const commit =
   }
 
 /**
- * A request may take two thirds of the session time-out. Each can throw ConnectionLost, which tells
- * whether it was sent, and SessionExpired.
+ * A ZooKeeper session. Each request may take two thirds of the session timeout, and can throw SessionExpired or
+ * ConnectionLost, which says whether it was sent.
  */
 export class Session {
   readonly #connection: Connection
 
-  /** Use `openSession`. */
+  /** Call `openSession` instead of this constructor. */
   constructor(connection: Connection) {
     this.#connection = connection
   }
@@ -65,29 +65,30 @@ export class Session {
     return this.#connection.state
   }
 
-  /** As negotiated with the server. */
+  /** The session timeout that was negotiated with the server. */
   get timeoutMs(): number {
     return this.#connection.timeoutMs
   }
 
-  /**
-   * From this time on the servers may have expired the session. Only committed changes extend it.
-   */
+  /** The time after which the servers may have expired the session. Only committed changes extend it. */
   get aliveUntil(): number {
     return this.#connection.aliveUntil
   }
 
-  /** 16 hex digits, like `Stat.ephemeralOwner`. */
+  /** The session id as 16 hex digits, like `Stat.ephemeralOwner`. */
   get id(): string {
     return this.credentials.id
   }
 
-  /** Keep them with mode 0600: they give a new process this session's ephemeral znodes. */
+  /**
+   * The credentials with which a new process can take over this session and its ephemeral znodes. Store them with mode
+   * 0600.
+   */
   get credentials(): Credentials {
     return this.#connection.lines.credentials
   }
 
-  /** Returns a function that unsubscribes. */
+  /** Subscribes to state changes, and returns a function that unsubscribes. */
   listen(listener: (state: SessionState) => void): () => void {
     return this.#connection.listen(listener)
   }
@@ -109,12 +110,12 @@ export class Session {
     )
   }
 
-  /** Names, not paths. @throws NoNode, NoAuth */
+  /** Returns the children's names, not their paths. @throws NoNode, NoAuth */
   children(path: string): Promise<readonly string[]> {
     return this.#read(`children ${path}`, (client, answer) => client.getChildren(path, into(answer)))
   }
 
-  /** Anybody may read and change the znode. @throws NodeExists, NoNode (of the parent), NoAuth */
+  /** Creates a znode that anybody may read and change. @throws NodeExists, NoNode (for the parent), NoAuth */
   create(path: string, data: Buffer, mode: Mode): Promise<string> {
     return this.#change(`create ${path}`, (client, answer) =>
       client.create(path, data, openAcl, modeFlag(mode), into(answer)),
@@ -126,7 +127,7 @@ export class Session {
     return this.#change(`delete ${path}`, (client, answer) => client.remove(path, version, into(answer)))
   }
 
-  /** All or nothing. @throws the error of the first change that failed */
+  /** Applies all changes atomically. @throws the error of the first change that failed */
   multi(changes: readonly MultiOp[], timeoutMs?: number): Promise<void> {
     const each = `multi (${changes.map(change => `${Object.keys(change)[0]} ${pathOf(change)}`).join(', ')})`
     return this.#change(each, commit(changes), timeoutMs)
@@ -140,12 +141,12 @@ export class Session {
     try {
       await this.#read('sync /', commit([{ check: '/', version: anyVersion }]))
     } catch (thrown) {
-      if (!(thrown instanceof NoAuth)) throw thrown // a refusal is committed too
+      if (!(thrown instanceof NoAuth)) throw thrown // A NoAuth refusal is committed too, so it also syncs.
     }
   }
 
   /**
-   * Also removes its ephemeral znodes. If no server can be reached, they stay until the session
+   * Ends the session, which removes its ephemeral znodes. If no server can be reached, they stay until the session
    * expires.
    */
   async close(): Promise<void> {
@@ -161,7 +162,7 @@ export class Session {
     this.#connection.end({ is: 'closed' }, new ConnectionLost('The ZooKeeper session was closed here', false))
   }
 
-  /** Reads can be repeated on the next connection, within the same time limit. */
+  /** Sends a read, and retries it on the next connection within the same time limit. */
   async #read<T>(what: string, send: Request<T>['send']): Promise<T> {
     const { clock } = this.#connection
     const until = clock.monotonic() + this.#patience

@@ -1,4 +1,4 @@
-// Keeps lines compressed until all are known.
+// Buffers output lines in compressed form until all of them are known.
 import { promisify } from 'node:util'
 import { zstdCompressSync, zstdDecompress } from 'node:zlib'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
@@ -10,7 +10,7 @@ const decompressed = promisify(zstdDecompress)
 export class CompressedLines {
   readonly #pieces: Buffer[] = []
   readonly #places = new Map<ByteString, number>()
-  /** Replacements for compressed lines; null: removed. */
+  /** Replacements for lines that were already added, by index. Null means that the line was removed. */
   readonly #now = new Map<number, string | null>()
   #piece: string[] = []
   #size = 0

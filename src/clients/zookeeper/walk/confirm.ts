@@ -8,7 +8,7 @@ import { op } from '../batch/protocol.ts'
 import { fingerprints, statBytes } from '../batch/stat.ts'
 import { ConnectionLost, code, errorOf } from '../session/errors.ts'
 
-/** Remembers a path and 36 bytes for each znode. */
+/** The znodes that were read, each as its path and a 36-byte fingerprint of its stat. */
 export class SeenZnodes {
   readonly #places = new Map<ByteString, number>()
   #prints = Buffer.alloc(fingerprints.bytes * 1024)

@@ -1,9 +1,9 @@
-// Works out of which zxid the znodes are that were read.
-// Each answer is the state at the zxid in its header (apache/zookeeper, CommitProcessor).
+// Determines which zxid a set of read znodes corresponds to. Each response shows the state at the zxid in its header
+// (apache/zookeeper, CommitProcessor).
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 
 /**
- * `exact`: the state at `zxid`. `except`: the same, apart from `changed`.
+ * How consistent a copy is. `exact`: the state at `zxid`. `except`: the same, apart from the znodes in `changed`.
  * `fuzzy`: each znode is from some zxid between `first` and `last`.
  */
 export type Consistency =
@@ -11,7 +11,7 @@ export type Consistency =
   | { readonly claim: 'except'; readonly zxid: bigint; readonly changed: readonly ByteString[] }
   | { readonly claim: 'fuzzy'; readonly first: bigint; readonly last: bigint; readonly changed: number }
 
-/** Beyond this, changed znodes are only counted. */
+/** Beyond this number, changed znodes are only counted, not listed. */
 export const namedAtMost = 1000
 
 export class ZxidBounds {
@@ -27,15 +27,15 @@ export class ZxidBounds {
     this.last = zxid
   }
 
-  /** This znode may have been different at `first`. */
+  /** Records that this znode may have been different at `first`. */
   changed(path: ByteString): void {
     if (this.#changed.size < namedAtMost) this.#changed.add(path)
     else if (!this.#changed.has(path)) this.#more++
   }
 
   /**
-   * Changes of ACLs have no zxid. If transactions came meanwhile, each ACL is as it was when it was
-   * read.
+   * The consistency of the copy. ACL changes have no zxid, so if there were transactions during the copy, each ACL is
+   * as it was when it was read.
    */
   get claim(): Consistency {
     const { first, last } = this

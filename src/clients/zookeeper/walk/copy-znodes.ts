@@ -1,6 +1,5 @@
-// Copies all of ZooKeeper through its API, as lines like those of `inspect zookeeper --json`.
-// The first line names the zxid, which is known only at the end. Until then the lines wait here,
-// compressed.
+// Copies all of ZooKeeper through its API, as lines like those of `inspect zookeeper --json`. The first line names the
+// zxid, which is known only at the end, so the lines are buffered in compressed form.
 import { Failed } from '../../../base/errors.ts'
 import { hex } from '../../../formats/zookeeper/damage.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
@@ -23,15 +22,14 @@ export interface ZnodesCopy {
   readonly dataBytes: number
   readonly ephemerals: number
   readonly largest: LargestZnode
-  /** How often everything was checked for changes. */
+  /** The number of passes that checked all znodes for changes. */
   readonly looks: number
-  /** Can be called once. */
+  /** Streams the copy. It can be called only once. */
   bytes(): AsyncGenerator<Uint8Array>
 }
 
 /**
- * The user in the cluster file may not read some znodes. Without them, the copy would not be a
- * backup.
+ * Thrown if the user in the cluster file is not allowed to read some znodes. A copy without them would not be a backup.
  */
 export class NotReadable extends Failed {
   override readonly name = 'NotReadable'
@@ -110,7 +108,7 @@ function notReadable(paths: readonly ByteString[]): NotReadable {
   )
 }
 
-/** The first line, like that of `inspect`. */
+/** Formats the first line of the copy, like that of `inspect`. */
 const headOf = (claim: Consistency, totals: object): string =>
   JSON.stringify({
     zxid: claim.claim === 'fuzzy' ? null : hex(claim.zxid),

@@ -5,7 +5,10 @@ import { Failed } from '../../../base/errors.ts'
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 
-/** Only a server's files tell `ttl` and `container`. */
+/**
+ * A znode in a backup. The lifetimes `ttl` and `container` can be detected only from a server's files, not through the
+ * API.
+ */
 export interface BackedUpZnode {
   readonly path: ByteString
   readonly data: Buffer | null
@@ -86,7 +89,7 @@ function parsed<T>(shape: z.ZodType<T>, text: string, number: number): T {
   throw new DamagedZnodes(`line ${number}: ${z.prettifyError(result.error).replaceAll('\n', ' ')}`)
 }
 
-/** In bytes. The longest answer of a server has 64 MiB, and base64 adds a third. */
+/** A server's longest response has 64 MiB, and base64 adds a third. */
 const longestLine = 128 * 1024 * 1024
 
 /** @throws DamagedZnodes if the last line is incomplete */

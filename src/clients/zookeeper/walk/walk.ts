@@ -1,6 +1,6 @@
-// Reads a subtree of ZooKeeper, with hundreds of requests at once.
-// A leaf takes two requests: its stat says that it has no children. If one is created later, the
-// parent's pzxid shows it, and the znode counts as changed.
+// Reads a subtree of ZooKeeper, with hundreds of requests at once. A leaf needs only two requests, because its stat
+// shows that it has no children. If a child is created later, the parent's pzxid shows it, and the znode counts as
+// changed.
 
 import type { Acl } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
@@ -11,24 +11,27 @@ import { ConnectionLost, code, errorOf } from '../session/errors.ts'
 import { ZxidBounds } from './consistency.ts'
 
 export interface SeenZnode {
-  /** As in the protocol; the root is `/`. */
+  /** The path as in the protocol. The root is `/`. */
   readonly path: ByteString
   readonly data: Buffer | null
   readonly acl: readonly Acl[]
-  /** 68 bytes, for the functions of `batch/stat.ts`. */
+  /** The raw 68-byte stat, which the functions in `batch/stat.ts` read. */
   readonly stat: Buffer
 }
 
 export interface WalkOptions {
   /** Whether to read this path and everything below it. */
   readonly wanted?: (path: ByteString) => boolean
-  /** Parents come before their children. Data and stat are views: copy what you keep. */
+  /**
+   * Called for each znode, parents before children. Data and stat are views into a shared buffer, so copy what you
+   * keep.
+   */
   readonly onZnode: (znode: SeenZnode) => void
 }
 
 export interface Walked {
   readonly bounds: ZxidBounds
-  /** These credentials may not read them, nor what is below them. */
+  /** The paths that our credentials may not read. Their subtrees were skipped too. */
   readonly unreadable: readonly ByteString[]
 }
 
@@ -38,8 +41,8 @@ const refill = 4
 const below = (parent: ByteString, name: ByteString): ByteString => (parent === '/' ? `/${name}` : `${parent}/${name}`)
 
 /**
- * Reads the state at the start, or a later one; see `bounds`. @throws ConnectionLost,
- * ZooKeeperError
+ * Reads every znode under `from`, as it was at the start or later; `bounds` in the result says which.
+ * @throws ConnectionLost, ZooKeeperError
  */
 export async function walkZnodes(
   pipe: BatchClient,
@@ -49,9 +52,7 @@ export async function walkZnodes(
   await pipe.sync()
   const bounds = new ZxidBounds()
   const unreadable: ByteString[] = []
-  /**
-   * Taken from its end, which keeps it short: one subtree is finished before the next is started.
-   */
+  /** Used as a stack, which keeps it short: one subtree is finished before the next is started. */
   const waiting: ByteString[] = typeof from === 'string' ? [from] : [...from]
   const { promise, resolve, reject } = Promise.withResolvers<void>()
 
@@ -76,11 +77,11 @@ export async function walkZnodes(
     })
     pipe.askPath(op.getAcl, path, (error, body, zxid) => {
       bounds.heard(zxid)
-      if (stat === undefined) return // its data was refused
+      if (stat === undefined) return // The request for its data already failed.
       if (error !== 0) return refused('getAcl', path, error)
       const acl = readAcl(body)
       const later = body.bytes.subarray(body.end - statBytes, body.end)
-      // Deleted and created again between the two answers: read both again.
+      // The znode was deleted and recreated between the two responses, so read both again.
       if (czxidOf(later) !== czxidOf(stat)) {
         bounds.changed(path)
         waiting.push(path)

@@ -1,7 +1,6 @@
-// The lock on the masters' disks, for runs that stop ZooKeeper. A majority decides.
-//
-// A claim is written as `taking`, and becomes `running` once a majority has it. So one that never
-// won (it is ignored) differs from one that has lost a disk since (it still counts).
+// The lock on the masters' disks, for runs that stop ZooKeeper. It needs a majority. The lock is written as `taking`,
+// and becomes `running` once a majority has it. This separates a lock that never won, which is ignored, from one that
+// has since lost a disk, which still counts.
 import { setTimeout as pause } from 'node:timers/promises'
 import { LockLost } from '../../../engine/errors.ts'
 import { majorityOf } from '../../../plan/facts/zookeeper-members.ts'
@@ -17,7 +16,7 @@ import { claimsOn, heldOn, isDriven, tokensOn, withText } from './majority.ts'
 export interface DiskClaimOptions {
   readonly run: string
   readonly who: DiskClaimNode['who']
-  /** A token from ZooKeeper, if it could be read: the new one must be higher. */
+  /** The fencing token from ZooKeeper, if it could be read. The new token must be higher. */
   readonly above?: number
 }
 
@@ -26,17 +25,18 @@ export interface Taking extends DiskClaimOptions {
   readonly runbook: string
   readonly cluster: string
   readonly now: () => Date
-  /** `reachable`: you have accepted fewer than a majority. Only for runs that read. */
+  /** `reachable` means that the operator has accepted fewer than a majority. Only for read-only runs. */
   readonly enough?: 'majority' | 'reachable'
 }
 
-/** Attempts in a race, with random pauses in between so that two racers don't stay in step. */
+/** The number of attempts when runs race for the lock. Random pauses keep the racers from staying in step. */
 const attempts = 8
 const waitUpTo = 600
 
 /**
  * Takes the lock for a new run.
- * @throws Claimed, NobodyWon if a race has no winner, NoMajority, or REFUSED if it can't be read
+ * @throws ClusterLockedError, LockRaceError if a race has no winner, NoMajorityError, or REFUSED if an existing lock
+ * can't be read
  */
 export async function takeDiskClaim(world: Masters, taking: Taking): Promise<Claim> {
   const { run, kind, runbook, cluster, who, now, above = 0, enough = 'majority' } = taking
@@ -48,7 +48,7 @@ export async function takeDiskClaim(world: Masters, taking: Taking): Promise<Cla
     if (others.some(({ node }) => node.state !== 'taking')) throw claimedOnDisks(others)
     if (look > attempts) throw new NobodyWon(others, disks)
     const highest = Math.max(tokensOn(disks), above)
-    // A run that only reads does not lock out others, so it needs no new token.
+    // A read-only run does not lock out others, so it needs no new token.
     const token = kind === 'changing' ? highest + 1 : Math.max(highest, 1)
     const node = { format: 1, cluster, run, runbook, kind, who, since, state: 'taking', token } as const
     const free = disks.asked.filter(({ master }) => !others.some(other => other.master === master))
@@ -66,7 +66,7 @@ function neededOf(disks: Disks, enough: Taking['enough']): number {
   return majority
 }
 
-/** Writes the claim to these disks and confirms it. If too few took it, removes it: undefined. */
+/** Writes the lock to these disks and confirms it. If too few accept it, removes it again and returns undefined. */
 async function writeClaim(
   world: Masters,
   free: Disks['asked'],
@@ -95,15 +95,15 @@ async function writeClaim(
   return undefined
 }
 
-/** In sequence, since a disk may hold either of two texts. */
+/** Removes one text per round, since a disk may hold either the `taking` or the `running` text. */
 async function removeClaims(world: Masters, changes: readonly Change[]): Promise<void> {
   const rounds = Map.groupBy(changes, ({ from }) => from)
   for (const round of rounds.values()) await changeDisks(world, round)
 }
 
 /**
- * Resumes a run of this workstation after a pause or a crash.
- * @throws NoClaim, NoMajority, or Claimed if another run, workstation or living process has it
+ * Takes the lock again for a run of this workstation, after a pause or a crash.
+ * @throws LockNotHeldError, NoMajorityError, or ClusterLockedError if another run, workstation or live process has it
  */
 export const resumeDiskClaim = (world: Masters, driving: DiskClaimOptions): Promise<Claim> =>
   takeOver(world, driving, claims => {
@@ -150,7 +150,7 @@ async function takeOver(
   )
   const ours = withText(changed, text)
   if (ours.length >= needed) return claimed(world, node, needed)
-  // Somebody else resumed it at the same moment: undo our change where we came first.
+  // Someone else resumed the run at the same moment, so undo our change on the disks that we reached first.
   const before = new Map(disks.asked.map(({ master, claim }) => [master, claim?.text ?? '']))
   await changeDisks(
     world,
@@ -182,8 +182,8 @@ export async function releaseLostOnDisks(world: Masters, run: string): Promise<b
 }
 
 /**
- * The highest fencing token on the masters. `beside`: a paused run is fine, for a run that reads.
- * @throws Claimed if another run holds the lock
+ * Returns the highest fencing token on the masters. A read-only run can pass `a paused run` to tolerate a paused lock.
+ * @throws ClusterLockedError if another run holds the lock
  */
 export async function refuseIfLockedOnDisks(
   world: Masters,
@@ -232,7 +232,7 @@ function claimed(world: Masters, first: DiskClaimNode, needed: number): Claim {
       await turn(textOf(next))
       node = next
     },
-    /** Counts also where a master is unreachable and keeps a copy. */
+    /** The release holds even if an unreachable master keeps a copy of the lock. */
     async release() {
       stop()
       await turn('', run)

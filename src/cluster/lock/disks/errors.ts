@@ -1,4 +1,4 @@
-// Errors of the lock on the masters' disks: who holds it, what to type.
+// Errors of the lock on the masters' disks, which say who holds it and what to do.
 
 import { DcosctlError } from '../../../base/errors.ts'
 import { majorityOf } from '../../../plan/facts/zookeeper-members.ts'
@@ -9,7 +9,7 @@ import { isDriven, type OnDisk } from './majority.ts'
 const places = (claims: readonly { readonly master: string }[]): string =>
   claims.map(({ master }) => master).join(' and ')
 
-/** Another run holds the lock. */
+/** Creates the error for a lock that another run holds. */
 export function claimedOnDisks(claims: readonly OnDisk[], why?: string): Claimed {
   const newest = claims.toSorted((a, b) => b.node.token - a.node.token)[0]
   if (!newest) return new Claimed(undefined, undefined, why)
@@ -23,7 +23,7 @@ export function claimedOnDisks(claims: readonly OnDisk[], why?: string): Claimed
   return new Claimed({ ...shared, state }, driver, why === undefined ? where : `${where} ${why}`)
 }
 
-/** Several runs started at once, or one died while taking the lock: none has a majority. */
+/** No run got a majority, because several started at once or one died while taking the lock. */
 export class NobodyWon extends DcosctlError {
   constructor(claims: readonly OnDisk[], { masters, asked }: Disks) {
     const [other] = claims
@@ -44,7 +44,7 @@ export class NobodyWon extends DcosctlError {
   }
 }
 
-/** Too few masters answer. */
+/** Too few masters answer to form a majority. */
 export class NoMajority extends DcosctlError {
   constructor({ masters, asked, unasked }: Disks) {
     super('REFUSED', {

@@ -5,15 +5,15 @@ import { claimed } from '../zookeeper/format.ts'
 
 const diskClaim = z.object({
   ...claimed,
-  /** A `reading` claim expires unless its process keeps refreshing it. */
+  /** A `reading` lock expires unless its process keeps refreshing it. */
   kind: z.enum(['changing', 'reading']),
-  /** `taking`: written, but it is not known yet whether a majority has it. */
+  /** `taking` means that the lock is written, but not yet known to be on a majority. */
   state: z.enum(['taking', 'running', 'paused']),
 })
 
 export type DiskClaimNode = Readonly<z.infer<typeof diskClaim>>
 
-/** One line. Claims are equal if their texts are. */
+/** Returns the lock as one line of JSON. Two locks are equal if their texts are. */
 export const textOf = (node: DiskClaimNode): string => JSON.stringify(node)
 
 /** @throws DcosctlError REFUSED if this version of dcosctl can't read it */

@@ -5,9 +5,8 @@ import type { Hold } from '../../../engine/ports.ts'
 import { changeDisks, type Disks, type Masters, refreshClaims } from './look.ts'
 import { withText } from './majority.ts'
 
-/** Milliseconds between refreshes. */
 const refreshIntervalMs = 15_000
-/** Milliseconds to keep asking for a majority: a master may be restarting. */
+/** Keep trying to reach a majority for this long, since a master may be restarting. */
 const requestTimeoutMs = 60_000
 const pollIntervalMs = 1_000
 
@@ -15,13 +14,13 @@ export interface DiskHoldOptions {
   readonly world: Masters
   readonly run: string
   readonly token: number
-  /** The claim as it should be on the disks. */
+  /** The serialized lock that should be on the disks. */
   readonly text: string
-  /** How many masters must have it. */
+  /** The number of masters that must have the lock. */
   readonly enough: number
 }
 
-/** Unlike a session, the lock does not expire while it is on enough masters. */
+/** Refreshes the lock periodically. Unlike a session, it does not expire while enough masters have it. */
 export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions): {
   readonly hold: Hold
   stop(): void
@@ -29,7 +28,10 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
   const lost = new AbortController()
   let refreshing = false
 
-  /** True if it is ours; undefined while too few answer. @throws LockLost if it can't be ours */
+  /**
+   * Returns true if the lock is still ours, or undefined if too few masters answered to know.
+   * @throws LockLostError if it is certainly lost
+   */
   const isOurs = (disks: Disks): true | undefined => {
     if (lost.signal.aborted) throw lost.signal.reason
     const ours = withText(disks, text).length
@@ -48,7 +50,7 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
     throw error
   }
 
-  /** Copies the claim to masters that were down, so that it survives the loss of a minority. */
+  /** Copies the lock to masters that were down, so that it survives the loss of a minority. */
   const copyToOthers = async ({ asked }: Disks): Promise<void> => {
     const bare = asked.filter(({ claim }) => claim === undefined)
     if (bare.length > 0)
@@ -63,7 +65,7 @@ export function holdOnDisks({ world, run, token, text, enough }: DiskHoldOptions
     refreshing = true
     refreshClaims(world, text)
       .then(isOurs)
-      .catch(() => {}) // has aborted `lost` where that is what it means
+      .catch(() => {}) // `isOurs` has already aborted `lost` if the lock is gone
       .finally(() => {
         refreshing = false
       })

@@ -1,4 +1,4 @@
-// Reads or changes the claims on all masters' disks at once.
+// Reads or changes the lock files on all masters' disks at once.
 import { because } from '../../../base/errors.ts'
 import { StrangeAnswer } from '../../../clients/ssh/errors.ts'
 import { outputOf } from '../../../clients/ssh/output-of.ts'
@@ -12,7 +12,7 @@ const timeoutMs = 30_000
 
 export type Masters = Pick<World, 'hosts' | 'file'>
 
-/** The claim on one disk. */
+/** The lock as found on one master's disk. */
 export interface FoundClaim {
   readonly node: DiskClaimNode
   readonly text: string
@@ -35,26 +35,37 @@ export interface Disks {
   readonly unasked: readonly { readonly master: NodeName; readonly why: string }[]
 }
 
-/** Read-only. @throws DcosctlError REFUSED if a claim can't be read */
+/**
+ * Reads the lock on every master, without changing anything.
+ * @throws DcosctlError REFUSED if a lock can't be parsed
+ */
 export const lookAtDisks = (world: Masters): Promise<Disks> =>
   onDisks(world, masterNames(world), async master => ask(world, master, readClaimScript, []))
 
-/** Refreshes this claim. @throws DcosctlError REFUSED */
+/**
+ * Refreshes the lock with this text on every master that has it.
+ * @throws DcosctlError REFUSED
+ */
 export const refreshClaims = (world: Masters, text: string): Promise<Disks> =>
   onDisks(world, masterNames(world), async master => ask(world, master, refreshClaimScript, [text]))
 
 export interface Change {
   readonly master: NodeName
-  /** The expected claim, '' for none. Anything else is left alone. */
+  /**
+   * The text of the lock that must be there now, or '' for none. If the disk holds anything else, it is not changed.
+   */
   readonly from: string
   readonly to: string
-  /** For the node to remember. */
+  /** A fencing token for the node to remember. */
   readonly token?: { readonly token: number; readonly run: string }
-  /** The run whose claims are void from now on, wherever they remain. */
+  /** A run to record as released. Any leftover copies of its lock are then ignored. */
   readonly released?: string
 }
 
-/** Returns what is on the disks afterwards, ours or not. @throws DcosctlError REFUSED */
+/**
+ * Applies the changes, and returns the locks that are on the disks afterwards, whoever owns them.
+ * @throws DcosctlError REFUSED
+ */
 export const changeDisks = (world: Masters, changes: readonly Change[]): Promise<Disks> => {
   const of = new Map(changes.map(change => [change.master, change]))
   return onDisks(world, [...of.keys()], async master => {
@@ -103,7 +114,7 @@ function readDisk(master: NodeName, said: string): Disk {
     master,
     token: Number(values('token')[0]) || 0,
     released: values('released'),
-    // The clock may have been set back in the meantime.
+    // Use the absolute age, since the clock may have been set back.
     claim:
       text === undefined
         ? undefined

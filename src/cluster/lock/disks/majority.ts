@@ -1,14 +1,16 @@
-// Decides who holds the lock, from the claims on the masters' disks. Pure.
+// Decides who holds the lock, from the lock files on the masters' disks. Pure.
 import type { Disk, Disks, FoundClaim } from './look.ts'
 
-/** Seconds without a refresh (every 15 s) after which a claim that can't be resumed is void. */
+/** A lock that can't be resumed expires after this long without a refresh. Refreshes come every 15 s. */
 const deadAfterSeconds = 60
 
 export interface OnDisk extends FoundClaim {
   readonly master: string
 }
 
-/** Ignores claims of runs that have ended, and of processes that died while taking or reading. */
+/**
+ * Ignores the locks of runs that have ended, and of processes that died while taking the lock or holding a read lock.
+ */
 export function claimsOn({ asked }: Disks): readonly OnDisk[] {
   const released = new Set(asked.flatMap(disk => disk.released))
   return asked.flatMap(({ master, claim }) => (claim && !isDead(claim, released) ? [{ master, ...claim }] : []))
@@ -19,7 +21,7 @@ function isDead({ node, age }: FoundClaim, released: ReadonlySet<string>): boole
   return age > deadAfterSeconds && (node.kind === 'reading' || node.state === 'taking')
 }
 
-/** Claims that had a majority at some time. Losing a disk since does not change that. */
+/** Returns the locks that once had a majority. They still count after losing a disk. */
 export const heldOn = (disks: Disks): readonly OnDisk[] => claimsOn(disks).filter(({ node }) => node.state !== 'taking')
 
 export const isDriven = ({ node, age }: FoundClaim): boolean => node.state === 'running' && age <= deadAfterSeconds
@@ -27,6 +29,6 @@ export const isDriven = ({ node, age }: FoundClaim): boolean => node.state === '
 export const tokensOn = ({ asked }: Disks): number =>
   Math.max(0, ...asked.flatMap(({ token, claim }) => [token, claim?.node.token ?? 0]))
 
-/** The disks with exactly this claim. */
+/** Returns the disks that hold a lock with exactly this text. */
 export const withText = ({ asked }: Disks, text: string): readonly Disk[] =>
   asked.filter(({ claim }) => claim?.text === text)

@@ -1,8 +1,11 @@
-// Shell scripts that read and change the claim on a master's disk.
+// Shell scripts that read and change the lock on a master's disk.
 import { rootFolderFunctions } from '../../../clients/ssh/other-user.ts'
 import { writeFunctions } from '../../../clients/ssh/step-scripts.ts'
 
-/** Reads again if the claim is replaced in the meantime. */
+/**
+ * Defines the shell function `look`, which prints the lock. It reads again if the file is being replaced at that
+ * moment.
+ */
 const looking = `
 look() {
   token=0
@@ -21,14 +24,17 @@ look() {
   echo end=look
 }`
 
-/** $1 base. Read-only. */
+/** Prints the lock without changing anything. `$1` is dcosctl's folder on the node. */
 export const readClaimScript = `
 set -u
 base=$1
 ${looking}
 look`
 
-/** $1 base, $2 the expected claim. Touches it, which shows that its process is alive. */
+/**
+ * Touches the lock file to show that its process is alive. `$1` is dcosctl's folder on the node, and `$2` the expected
+ * lock.
+ */
 export const refreshClaimScript = `
 set -u
 base=$1 expected=$2
@@ -37,9 +43,10 @@ ${looking}
 look`
 
 /**
- * $1 base, $2 expected claim, $3 new claim, $4 token and run to remember, $5 run whose claims are
- * void; '' for none. Prints the claim that is there afterwards. Does nothing if another claim or a
- * higher token is there. Claims come and go by rename(2), which fails onto a folder with content.
+ * Replaces the lock, and prints the one that is there afterwards. Does nothing if a different lock or a higher token is
+ * there. Arguments ('' for none): `$1` dcosctl's folder, `$2` expected lock, `$3` new lock, `$4` token and run to
+ * remember, `$5` run to record as released. Locks are created and removed with rename(2), which fails if the target is
+ * a non-empty folder.
  */
 export const changeClaimScript = `
 set -eu

@@ -3,8 +3,9 @@ import { Busy, Claimed } from './errors.ts'
 import type { LockState } from './lock-state.ts'
 
 /**
- * Asks again before saying that a run has no process: lock and holder are read one after the other.
- * @throws Busy while a run is active, Claimed if it says `running` but its process has died
+ * Reads twice before concluding that a run has no process, because the lock and its holder are not read atomically.
+ * @throws ClusterBusyError while a run is active, ClusterLockedError if the lock says `running` but its process has
+ * died
  */
 export async function throwIfBusy(look: () => Promise<LockState>): Promise<void> {
   let undriven: number | undefined

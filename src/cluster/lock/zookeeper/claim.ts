@@ -1,7 +1,6 @@
-// The lock in ZooKeeper for runs that change the cluster.
-//
-// Two racers never both win: a new driver raises the token counter in the same multi, and expects
-// the version it has read. While the counter is unchanged, a process is still the driver.
+// The lock in ZooKeeper for runs that change the cluster. Only one racer can win, because a new driver (the process
+// that executes the run) raises the token counter in the same multi, at the version that it read. A process remains the
+// driver as long as the counter is unchanged.
 import { setTimeout as pause } from 'node:timers/promises'
 import type { SessionClock } from '../../../clients/zookeeper/session/clock.ts'
 import { BadVersion, ConnectionLost, NodeExists, NoNode } from '../../../clients/zookeeper/session/errors.ts'
@@ -25,8 +24,8 @@ export interface ClaimOptions {
 }
 
 /**
- * Takes the lock for a new run. Close the session after `leave` and `release`.
- * @throws Claimed, or DcosctlError REFUSED if it can't be read
+ * Takes the lock for a new run. Close the session after `leave` or `release`.
+ * @throws ClusterLockedError, or DcosctlError REFUSED if an existing lock can't be read
  */
 export async function takeClaim(
   driving: ClaimOptions & Pick<ClaimNode, 'runbook' | 'cluster' | 'restores'>,
@@ -40,9 +39,10 @@ export async function takeClaim(
 }
 
 /**
- * Resumes a run of this workstation after a pause or a crash: at once with its old session, or
- * when that has expired. @throws NoClaim, or Claimed if another run, workstation or process has it
- * @param oldSessionTimeoutMs milliseconds to wait for the old session
+ * Takes the lock again for a run of this workstation after a pause or a crash: at once if the old session is reused,
+ * otherwise once it has expired.
+ * @param oldSessionTimeoutMs how long to wait for the old session
+ * @throws LockNotHeldError, or ClusterLockedError if another run, workstation or process has it
  */
 export async function resumeClaim(driving: ClaimOptions & { readonly oldSessionTimeoutMs: number }): Promise<Claim> {
   const { session, clock, run, who, oldSessionTimeoutMs } = driving
@@ -81,10 +81,10 @@ export async function adoptClaim(driving: ClaimOptions): Promise<Claim> {
   })
 }
 
-/** Milliseconds between two attempts while an old session expires. */
+/** The delay between attempts while an old session expires. */
 const retryIntervalMs = 100
 
-/** Becomes the driver of the claim that `admit` returns; asks again if somebody was faster. */
+/** Makes this process the holder of the lock that `admit` returns. Retries if another process was faster. */
 async function becomeDriver(driving: ClaimOptions, admit: (seen: LockState) => ClaimNode | 'wait'): Promise<Claim> {
   const { session } = driving
   for (;;) {
@@ -125,7 +125,7 @@ function driverChanges(
   ]
 }
 
-/** After an error: whether it worked anyway, because only the reply was lost. False: try again. */
+/** Returns true if the write succeeded despite the error, because only the reply was lost. False means try again. */
 async function isOurs({ session, run }: ClaimOptions, node: ClaimNode, thrown: unknown): Promise<boolean> {
   if (thrown instanceof BadVersion || thrown instanceof NodeExists || thrown instanceof NoNode) return false
   if (!(thrown instanceof ConnectionLost && thrown.sent)) throw thrown
@@ -144,7 +144,7 @@ function claimed({ session, clock, run }: ClaimOptions, node: ClaimNode, { token
   ]
   const { hold, stop } = holdInZookeeper({ session, clock, run, token, guard })
 
-  /** Changes for the current driver only. Safe to repeat after a lost connection. */
+  /** Applies the changes only if we are still the driver. Safe to repeat after a lost connection. */
   const asDriver = async (changes: readonly MultiOp[], isDone: (seen: LockState) => boolean): Promise<void> => {
     for (;;) {
       try {

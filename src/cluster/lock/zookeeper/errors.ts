@@ -1,4 +1,4 @@
-// Errors of the lock on the cluster: who holds it, and what to type next.
+// Errors of the cluster lock, which say who holds it and what to do next.
 import { DcosctlError } from '../../../base/errors.ts'
 import type { ClaimNode, HolderNode, ReadingNode, Who } from './format.ts'
 
@@ -55,7 +55,7 @@ export class Unconfirmed extends DcosctlError {
   }
 }
 
-/** A run that reads has to wait for one that changes the cluster. */
+/** A read-only run can't start while another run is changing the cluster. */
 export class Busy extends DcosctlError {
   readonly claim: ClaimNode
 
@@ -70,7 +70,7 @@ export class Busy extends DcosctlError {
   }
 }
 
-/** This run already has a lock for reading. */
+/** This run already holds a read lock. */
 export class AlreadyReading extends DcosctlError {
   constructor(run: string, by: ReadingNode | undefined) {
     super('LOCKED', { what: `Run ${run} is already active${by ? `, by ${nameOf(by.who)}` : ''}.` })

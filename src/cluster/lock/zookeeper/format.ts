@@ -8,28 +8,28 @@ import { line, objectName, plainName, runName } from '../../../plan/values.ts'
 /** `/dcosctl` belongs to dcosctl: it is never restored. */
 export const paths = {
   root: '/dcosctl',
-  /** Persistent counter: raised by each new driver, never lowered or removed. */
+  /** A persistent counter that each new driver raises. It is never lowered or removed. */
   token: '/dcosctl/token',
-  /** Persistent: which run holds the lock, from its start to its end. */
+  /** A persistent znode that names the run that holds the lock, from its start to its end. */
   claim: '/dcosctl/claim',
-  /** Ephemeral: the process that executes the run now. */
+  /** An ephemeral znode that names the process that is executing the run now. */
   holder: '/dcosctl/holder',
-  /** Contains an ephemeral znode for each run that only reads. */
+  /** Contains an ephemeral znode for each read-only run. */
   reading: '/dcosctl/reading',
 } as const
 
-/** 0.1.0 wrote names as they are: `Jane Doe`. */
+/** Sanitizes names, because 0.1.0 wrote them unchanged, such as `Jane Doe`. */
 const name = z.string().transform(plainName)
 
 /**
- * Any client of ZooKeeper can write these znodes, and we tell operators what to type about them. So
- * no value may be a command, and no process id may stand for several processes (kill(1)).
+ * Any ZooKeeper client can write these znodes, and we put their values into suggested commands. So no value may contain
+ * a command, and the pid must be positive: others address several processes (kill(1)).
  */
 const described = {
   format: z.literal(1),
   run: runName,
   who: z.object({ user: name, host: name, pid: z.int().min(1) }),
-  /** When it began, ISO 8601 in UTC. */
+  /** The start time, as ISO 8601 in UTC. */
   since: z.iso.datetime(),
 }
 const token = z.int().min(1)
@@ -42,20 +42,20 @@ export const claimed = {
   token,
 }
 
-/** Tells others what a restore does. One that can't be read is no reason to refuse the lock. */
+/** Describes a restore to other operators. An invalid value is dropped instead of making the whole lock unreadable. */
 const restores = z
   .object({ backup: objectName, only: line.max(1000), how: restoreMode })
   .optional()
   .catch(undefined)
 
-/** `who` is the last driver; only on its `host` can the run be resumed. */
+/** `who` is the last process that executed the run. The run can be resumed only on that `host`. */
 const claim = z.object({ ...claimed, state: z.enum(['running', 'paused']), restores })
 
 const holder = z.object({ ...described, token })
 
 const reading = z.object({ ...described, runbook: name })
 
-/** A user, or cron, at a workstation. */
+/** The user, workstation and process behind a lock. It may be a cron job. */
 export type Who = Readonly<z.infer<typeof described.who>>
 export type ClaimNode = Readonly<z.infer<typeof claim>>
 export type HolderNode = Readonly<z.infer<typeof holder>>

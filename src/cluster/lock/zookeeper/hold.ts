@@ -1,4 +1,4 @@
-// Keeps the lock in ZooKeeper: proves regularly, and before each step, that it is ours.
+// Keeps the lock in ZooKeeper, and verifies periodically and before each step that it is still ours.
 
 import { because } from '../../../base/errors.ts'
 import type { SessionClock } from '../../../clients/zookeeper/session/clock.ts'
@@ -13,16 +13,19 @@ export interface HoldOptions {
   readonly clock: SessionClock
   readonly run: string
   readonly token: number
-  /** Checks that succeed together only while the lock is ours. */
+  /** Operations for a multi that succeeds only while the lock is ours. */
   readonly guard: readonly MultiOp[]
 }
 
-/** Fraction of the session time-out between proofs; just longer than a follower's report takes. */
+/**
+ * The time between verifications, as a fraction of the session timeout. It is just longer than a follower's report
+ * takes.
+ */
 const proveEvery = 1 / 8
-/** Fraction of the session time-out between two looks at the clock. */
+/** The time between checks of the clock, as a fraction of the session timeout. */
 const lookEvery = 1 / 60
 
-/** Call it right after taking the lock, while the proof is fresh. */
+/** Call this right after taking the lock, because it assumes that the lock was just verified. */
 export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptions): {
   readonly hold: Hold
   stop(): void
@@ -63,7 +66,7 @@ export function holdInZookeeper({ session, clock, run, token, guard }: HoldOptio
     if (lost.signal.aborted || proving || clock.monotonic() - provedAt < session.timeoutMs * proveEvery) return
     proving = true
     prove()
-      .catch(() => {}) // a lost line is tried again at the next look; all else has aborted `lost`
+      .catch(() => {}) // a lost connection is retried at the next tick; any other error has aborted `lost`
       .finally(() => {
         proving = false
       })

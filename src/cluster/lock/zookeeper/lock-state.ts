@@ -18,13 +18,16 @@ export interface LockState {
   readonly holder: { readonly node: HolderNode; readonly stat: Stat } | undefined
 }
 
-/** Up to date. @throws DcosctlError REFUSED if a znode can't be read */
+/**
+ * Syncs with the leader first, so the result is up to date.
+ * @throws DcosctlError REFUSED if a znode can't be read
+ */
 export async function readLockState(session: Session): Promise<LockState> {
   await session.sync()
   return peekLockState(session)
 }
 
-/** The same without waiting for a quorum, for `status`. The answer may be slightly out of date. */
+/** Reads the lock without waiting for a quorum, for `status`. The result may be slightly out of date. */
 export async function peekLockState(session: Session): Promise<LockState> {
   const claim = await ifExists(session.get(paths.claim))
   const holder = await ifExists(session.get(paths.holder))
@@ -34,7 +37,10 @@ export async function peekLockState(session: Session): Promise<LockState> {
   }
 }
 
-/** Active runs that only read. Up to date. @throws DcosctlError REFUSED */
+/**
+ * Returns the active read-only runs, after a sync with the leader.
+ * @throws DcosctlError REFUSED
+ */
 export async function readingRuns(session: Session): Promise<readonly ReadingNode[]> {
   await session.sync()
   const names = (await ifExists(session.children(paths.reading))) ?? []

@@ -1,6 +1,5 @@
-// The lock for runs that only read, which may start beside a paused run.
-//
-// Both sides write first and look second, so at least one of two that start together notices.
+// The lock for read-only runs, which may start while another run is paused. Readers and writers both write their lock
+// before they check for the other's, so if two start together, at least one notices.
 
 import { NodeExists } from '../../../clients/zookeeper/session/errors.ts'
 import { anyVersion } from '../../../clients/zookeeper/session/requests.ts'

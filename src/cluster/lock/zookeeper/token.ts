@@ -1,4 +1,4 @@
-// The fencing token: a counter that tells nodes which driver is the current one.
+// The fencing token: a counter that lets nodes reject steps from a process that has lost the lock.
 import { BadVersion, NodeExists } from '../../../clients/zookeeper/session/errors.ts'
 import type { MultiOp } from '../../../clients/zookeeper/session/requests.ts'
 import type { Session } from '../../../clients/zookeeper/session/session.ts'
@@ -6,7 +6,7 @@ import { counterBytes, paths, readCounter } from './format.ts'
 
 export interface Counter {
   readonly token: number
-  /** Version of the znode: of two that raise the counter at once, one fails. */
+  /** The znode's version. If two processes raise the counter at once, it makes one of them fail. */
   readonly version: number
 }
 
@@ -43,7 +43,7 @@ export async function raiseToken(
   return raised
 }
 
-/** After a restore, nodes may remember a higher token than ZooKeeper. */
+/** Raises the token to at least `least`. After a restore, nodes may remember a higher token than ZooKeeper. */
 export async function raiseTokenTo(session: Session, least: number): Promise<void> {
   if (least === 0) return
   await createZnodes(session)

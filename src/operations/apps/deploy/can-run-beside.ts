@@ -1,4 +1,4 @@
-// Finds out why Marathon-LB can't serve two versions of an app side by side. Pure.
+// Checks whether Marathon-LB can serve two versions of an app side by side.
 
 import { isObject, type Json } from '../../../base/same-json.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
@@ -8,7 +8,7 @@ import { labelOf } from './side-by-side.ts'
 
 const groupLabel = 'HAPROXY_DEPLOYMENT_GROUP'
 
-/** Undefined if it can. `all`: everything that runs. */
+/** Returns why two versions can't run side by side, or undefined if they can. `all` lists every running app and pod. */
 export function whyNotBeside(wanted: AppOrPod, living: AppOrPod, all: readonly AppOrPod[]): string | undefined {
   const [then, now] = [asMarathonShows('app', wanted.definition), asMarathonShows('app', living.definition)]
   const { labels, healthChecks, requirePorts, portDefinitions, container, residency, networks } = then
@@ -36,7 +36,7 @@ export function whyNotBeside(wanted: AppOrPod, living: AppOrPod, all: readonly A
   return undefined
 }
 
-/** Also `HAPROXY_0_GROUP`, for one port. */
+/** True if the app has the label `HAPROXY_GROUP`, or a per-port one such as `HAPROXY_0_GROUP`. */
 const isServed = ({ labels }: Definition): boolean =>
   isObject(labels) && Object.keys(labels).some(name => /^HAPROXY_(\d+_)?GROUP$/.test(name))
 
@@ -47,7 +47,7 @@ const isFixed = (port: unknown): boolean => typeof port === 'number' && port !==
 
 const hasFixedPort = (definitions: Json | undefined): boolean => listOf(definitions).some(({ port }) => isFixed(port))
 
-/** Apps that are a Marathon-LB: from the catalog, or by their image. */
+/** Returns the ids of Marathon-LB apps, recognized by their package label or their image. */
 export const balancersAmong = (all: readonly AppOrPod[]): readonly string[] =>
   all.filter(({ kind, definition }) => kind === 'app' && isBalancer(definition)).map(({ id }) => id)
 

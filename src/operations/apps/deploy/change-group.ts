@@ -40,7 +40,7 @@ export const removeGroup: Does<'remove-group'> = {
   async perform({ id }, world) {
     const { marathon } = await leadingMarathon(world)
     const current = await currentGroup(marathon, id, 'whole')
-    // Also if a person answered the doubt: Marathon would delete the apps with their group.
+    // Check again, even if the operator resolved the step: Marathon would delete the apps with their group.
     const reason = current && whyNotEmpty(current)
     if (reason) throw new Failed(reason)
     if (current) await deleteGroup(marathon, id)

@@ -1,4 +1,4 @@
-// Decides what happens to groups before and after their apps are deployed. Pure.
+// Decides how groups change before and after their apps are deployed.
 import type { GroupChange, GroupChanges } from '../../../../runbooks/deploy-apps.ts'
 import { type AppsAndGroups, differingSettings } from '../../../clients/marathon/apps-in-groups.ts'
 import { groupOf, groupsAround, isTopLevel, isWithin } from '../../../clients/marathon/ids.ts'
@@ -6,7 +6,7 @@ import type { LiveMarathon } from '../../../clients/marathon/live-settings.ts'
 import { type GroupSettings, hasRoles } from '../../../clients/marathon/rules/settings.ts'
 import type { RestoreMode } from '../../../plan/types.ts'
 
-/** Groups that exist change only within `scope`, and not by a merge. */
+/** Returns the group changes. Existing groups change only within `scope`, and never in merge mode. */
 export function compareGroups(wanted: AppsAndGroups, live: LiveMarathon, how: RestoreMode, scope = '/'): GroupChanges {
   const current = new Map(live.groups.map(group => [group.id, group]))
   const needed = new Set(wanted.apps.flatMap(({ id }) => groupsAround(id)))
@@ -20,12 +20,12 @@ export function compareGroups(wanted: AppsAndGroups, live: LiveMarathon, how: Re
     const goal: GroupSettings = { ...stated.get(id), id, ...(hasRole ? {} : { enforceRole: undefined }) }
     const isNew = !current.has(id)
     const now = current.get(id) ?? { id, dependencies: [], enforceRole: hasRole && live.settings.newGroupsEnforceRole }
-    // Apps from before a group enforced its role keep theirs, but can't be created with it.
+    // Apps that predate a group's `enforceRole` keep their role, but can only be created with it while that is off.
     const opens = hasRole && withOtherRoles.has(id) && (isNew || goal.enforceRole !== undefined)
     const meanwhile = opens ? false : (goal.enforceRole ?? now.enforceRole)
     if (meanwhile !== now.enforceRole || (isNew && !needed.has(id)))
       before.push({ id, isNew, ...(hasRole ? { enforceRole: meanwhile === true } : {}) })
-    // Dependencies come last: with those of the old apps, they could form a circle.
+    // Set dependencies last: combined with those of the old apps, they could form a cycle.
     const fields = differingSettings(goal, { ...now, enforceRole: meanwhile })
     if (fields.length > 0)
       after.push({
@@ -40,7 +40,7 @@ export function compareGroups(wanted: AppsAndGroups, live: LiveMarathon, how: Re
   return { before, after, removed: [...current.keys()].filter(id => isSurplus(id) && !isSurplus(groupOf(id))) }
 }
 
-/** Top-level groups in which an app is to get Marathon's own role. */
+/** Returns the top-level groups in which an app will get Marathon's own role. */
 function groupsWithOtherRoles({ apps }: AppsAndGroups, live: LiveMarathon): ReadonlySet<string> {
   const { role } = live.settings
   const haveIt = new Set(live.apps.filter(({ definition }) => definition.role === role).map(({ id }) => id))

@@ -1,4 +1,4 @@
-// Compares wanted apps and pods with those in Marathon.
+// Compares the desired apps and pods with those in Marathon.
 
 import type { ComparedApp } from '../../../../runbooks/deploy-apps.ts'
 import { refused } from '../../../base/errors.ts'
@@ -7,7 +7,10 @@ import { differingFields, instancesOf, needsOf } from '../../../clients/marathon
 import type { MarathonSettings } from '../../../clients/marathon/rules/settings.ts'
 import { versionOf } from './put-app.ts'
 
-/** @throws DcosctlError REFUSED if one is an app here and a pod there */
+/**
+ * Returns one comparison for each desired or existing app.
+ * @throws DcosctlError REFUSED if an id is an app on one side and a pod on the other
+ */
 export function compareApps(
   wanted: readonly AppOrPod[],
   current: readonly AppOrPod[],

@@ -1,4 +1,4 @@
-// Follows a Marathon deployment, which continues without us, to its end.
+// Waits for a Marathon deployment to end. The deployment continues even if dcosctl exits.
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { because, Failed } from '../../../base/errors.ts'
@@ -18,7 +18,7 @@ const pollIntervalMs = 1_000
 
 export class DeploymentStalled extends Failed {
   override readonly name = 'DeploymentStalled'
-  /** How far it got. */
+  /** A description of how far the deployment got. */
   readonly saw: string
   readonly deployments: readonly string[]
 
@@ -30,8 +30,8 @@ export class DeploymentStalled extends Failed {
 }
 
 /**
- * Returns when no deployment changes this app any more. Keeps asking while no Marathon leads.
- * @throws DeploymentStalled if it takes too long
+ * Waits until no deployment affects this app. Keeps polling while Marathon has no leader.
+ * @throws DeploymentStalledError if it takes too long
  */
 export async function followDeployments(world: World, app: OneApp, { signal, say }: StepContext): Promise<void> {
   const { kind, id, within } = app

@@ -1,4 +1,4 @@
-// Tells before a run what Marathon will refuse. Pure.
+// Predicts before a run which definitions Marathon will reject.
 import { refused } from '../../../base/errors.ts'
 import { counted } from '../../../base/text/list-some.ts'
 import type { AppOrPod } from '../../../clients/marathon/apps-in-groups.ts'
@@ -11,8 +11,8 @@ import type { MarathonSettings } from '../../../clients/marathon/rules/settings.
 const mostShown = 10
 
 /**
- * Notes for the plan: Marathon has the last word.
- * @throws DcosctlError REFUSED for what Marathon would accept to its own harm
+ * Returns notes for the plan rather than errors, because Marathon decides.
+ * @throws DcosctlError REFUSED for a definition that Marathon would accept but that would break it
  */
 export function foreseeRefusals(
   deployed: readonly AppOrPod[],

@@ -1,4 +1,4 @@
-// Has Cosmos render the definition of an app from a package and its options.
+// Renders an app's definition from a package and its options, using Cosmos.
 import { stat } from 'node:fs/promises'
 import { because, Failed, refused, wrongUsage } from '../../../base/errors.ts'
 import { readTypedFile } from '../../../base/files/small-file.ts'
@@ -15,7 +15,10 @@ import { sha256 } from '../../../store/bytes.ts'
 import { largestFile } from '../files.ts'
 import { labelOf } from './side-by-side.ts'
 
-/** Cosmos stores them in the app since DC/OS 1.10. @throws DcosctlError REFUSED */
+/**
+ * Returns the install options, which Cosmos has stored in the app since DC/OS 1.10.
+ * @throws DcosctlError REFUSED
+ */
 function storedOptions(app: Definition): Secret {
   const text = Buffer.from(labelOf(app, 'DCOS_PACKAGE_OPTIONS') ?? '', 'base64').toString()
   if (isObject(jsonOf(text))) return new Secret(text)
@@ -25,7 +28,10 @@ function storedOptions(app: Definition): Secret {
   )
 }
 
-/** @throws DcosctlError USAGE, without a word of the file */
+/**
+ * Reads package options from a JSON file.
+ * @throws DcosctlError USAGE, without quoting the file's contents
+ */
 async function optionsIn(file: string): Promise<Secret> {
   const text = await readTypedFile(file, largestFile).catch(error => {
     throw wrongUsage(`${file} can't be read: ${because(error)}.`)
@@ -35,7 +41,7 @@ async function optionsIn(file: string): Promise<Secret> {
   throw wrongUsage(`${file} is not a JSON object.`, 'write it as for `dcos package install --options`')
 }
 
-/** `file`: an absolute path; its options replace the stored ones. */
+/** Renders the app for a package version. `file` is the absolute path of options that replace the stored ones. */
 export async function renderPackage(
   world: World,
   app: Definition,
@@ -46,7 +52,7 @@ export async function renderPackage(
   const definition = await renderApp(anyCosmos(world), app.id, { name, version }, options)
   const source = {
     package: { name, version },
-    // Not of the whole app: the template is public, so that digest would let people guess passwords.
+    // Don't hash the whole app: the template is public, so that digest would let people guess passwords.
     sha256: sha256(Buffer.from(labelOf(definition, 'DCOS_PACKAGE_DEFINITION') ?? '')),
     options: file === undefined ? null : { file, sha256: sha256(Buffer.from(options.reveal())) },
   }
@@ -55,7 +61,10 @@ export async function renderPackage(
 
 export const sayPackage = ({ name, version }: PackageSource['package']): string => `${name} ${version}`
 
-/** @throws Failed if the package or the file differs from what the plan has shown */
+/**
+ * Renders the package again for the run.
+ * @throws Failed if the package or the options file changed since the plan was made
+ */
 export async function renderAsPlanned(world: World, planned: PackageSource, id: string): Promise<Definition> {
   const app = await currentDefinition((await leadingMarathon(world)).marathon, 'app', id)
   if (!app) throw new Failed(`${id} is not there any more`)

@@ -1,4 +1,4 @@
-// Checks that Marathon-LB sends traffic to an app, and none to another one any more.
+// Checks that Marathon-LB sends traffic to one app, and no longer to the drained one.
 
 import { Failed } from '../../../base/errors.ts'
 import { listSome } from '../../../base/text/list-some.ts'
@@ -40,7 +40,10 @@ export const getsTraffic: Ask<'gets-traffic'> = async ({ app, instances, drained
   return { well: false, saw: listSome(trouble, '; '), wanted }
 }
 
-/** @throws Error if one runs on an agent that Mesos does not list */
+/**
+ * Returns a client for each Marathon-LB task.
+ * @throws Error if a task runs on an agent that Mesos does not list
+ */
 async function balancersOn(world: World, tasks: Tasks): Promise<readonly Service[]> {
   const agents = await discoverAgents(world)
   return tasks.map(({ agent, host }) => {
@@ -57,7 +60,7 @@ async function traffic(balancer: Service, to: Tasks, from: Tasks) {
   return {
     says: balancer.says,
     hasOld,
-    /** It serves only the groups of apps that it was started for. */
+    /** A balancer only serves the app groups that it was started for. */
     knows: of(to).length + old.length > 0,
     up: of(to).filter(own => own.every(({ is }) => is === 'up')).length,
     inUse: old.filter(({ is }) => is !== 'out').length,

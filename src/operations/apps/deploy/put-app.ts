@@ -1,4 +1,4 @@
-// Deploys one app or pod, and waits until that has ended.
+// Deploys one app or pod, and waits for the deployment to end.
 
 import { Failed } from '../../../base/errors.ts'
 import type { Service } from '../../../clients/http/service.ts'
@@ -40,11 +40,11 @@ export const putApp: Does<'put-app'> = {
   },
 }
 
-/** Some updates lose `executorResources`; a second one sets them. */
+/** True if an update dropped `executorResources`, as some do. A second update sets them. */
 const isHalfDone = (current: Definition | undefined, differs: readonly string[]): boolean =>
   differs.join() === 'executorResources' && !current?.executorResources
 
-/** Returns the state afterwards. */
+/** Deploys the definition if it differs, and returns the state afterwards. */
 async function deploy(action: PutApp, world: World, context: StepContext): ReturnType<typeof see> {
   const { marathon, settings, wanted, current, differs } = await see(action, world)
   const own =
@@ -64,7 +64,10 @@ async function toSend({ after }: PutApp, marathon: Service, wanted: Definition):
 const origin = ({ source }: PutApp): string =>
   'file' in source ? source.file : 'package' in source ? sayPackage(source.package) : 'the backup'
 
-/** Only the deployment that this step has started: any other may be somebody else's. @throws Error saying what was done */
+/**
+ * Rolls back a stalled deployment, but only the one this step started: any other may be somebody else's.
+ * @throws Error that says what was done
+ */
 export async function rolledBack(own: string | undefined, world: World, error: unknown): Promise<never> {
   if (!(error instanceof DeploymentStalled) || own === undefined || !error.deployments.includes(own)) throw error
   const { marathon } = await leadingMarathon(world)
@@ -84,7 +87,7 @@ async function see({ kind, id, source }: PutApp, world: World) {
   return { marathon, settings, wanted, current, differs, underWay }
 }
 
-/** It changes with every change of a definition. */
+/** Returns Marathon's version of a definition, which changes with every update. */
 export const versionOf = (current: Definition | undefined): string | null =>
   typeof current?.version === 'string' ? current.version : null
 

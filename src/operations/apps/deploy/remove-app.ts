@@ -1,4 +1,4 @@
-// Removes one app or pod with its tasks, and waits until that has ended.
+// Removes one app or pod with its tasks, and waits for the removal to end.
 
 import { Failed } from '../../../base/errors.ts'
 import { currentDefinition, deploymentsOf, removeDefinition } from '../../../clients/marathon/apps.ts'

@@ -1,4 +1,4 @@
-// Returns an app to a version that Marathon remembers.
+// Rolls an app back to an earlier version that Marathon still has.
 
 import { Failed } from '../../../base/errors.ts'
 import {
@@ -27,7 +27,7 @@ export const returnToVersion: Does<'return-to-version'> = {
     const { id, version } = action
     const { marathon, isThere, underWay } = await see(action, world)
     if (!isThere && underWay.length > 0) {
-      // Until a deployment that was abandoned ends, Marathon refuses another one.
+      // Roll back the abandoned deployment first: Marathon refuses a new one until it ends.
       for (const deployment of underWay) await rollBackDeployment(marathon, deployment)
       await followDeployments(world, action, context)
     }

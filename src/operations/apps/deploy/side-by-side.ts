@@ -1,11 +1,11 @@
-// The definitions of two versions of an app that Marathon-LB serves side by side. Pure.
+// Builds the definitions for two versions of an app that Marathon-LB serves side by side.
 
 import { isObject, type Json } from '../../../base/same-json.ts'
 import { asMarathonShows, startedAtLabel } from '../../../clients/marathon/definition.ts'
 import type { Definition } from '../../../clients/marathon/groups.ts'
 import { servicePortsIn } from '../../../clients/marathon/rules/networks.ts'
 
-/** On the new version while it runs beside the old one: the version of the old one. */
+/** The label on the temporary new-version app. Its value is the version of the old app that it replaces. */
 export const replacesLabel = 'DCOSCTL_REPLACES'
 
 export function labelOf({ labels }: Definition, name: string): string | undefined {
@@ -14,12 +14,12 @@ export function labelOf({ labels }: Definition, name: string): string | undefine
 }
 
 /**
- * Of two apps in a group, Marathon-LB takes the one that was started first for the old one: it uses
- * its ports and labels, and takes as many of its tasks out of service as the other has healthy ones
+ * Labels `wanted` as started after `older`. Marathon-LB treats the earlier of two apps in a group as the old one: it
+ * uses that app's ports and labels, and drains as many of its tasks as the other app has healthy ones
  * (mesosphere/marathon-lb `get_apps`).
  */
 export function startedAfter(wanted: Definition, older: Definition | undefined, now: Date): Definition {
-  // Without a time zone, or Marathon-LB can't compare it with a missing date.
+  // The label has no time zone; otherwise Marathon-LB can't compare it with a missing date.
   const before = Date.parse(`${(older && labelOf(older, startedAtLabel)) ?? ''}Z`)
   const date = new Date(Math.max(now.getTime(), Number.isNaN(before) ? 0 : before + 1000))
   return withLabels(wanted, { [startedAtLabel]: date.toISOString().slice(0, -1) })
@@ -28,11 +28,14 @@ export function startedAfter(wanted: Definition, older: Definition | undefined, 
 export interface Beside {
   readonly id: string
   readonly instances: number
-  /** The version of the app that runs. */
+  /** The version of the currently running app. */
   readonly was: string
 }
 
-/** The new version, as Marathon would show it, as an app of its own. It gets service ports of its own, and is served on those of the app that runs. */
+/**
+ * Turns the new version (normalized as Marathon shows it) into a separate app. It gets its own service ports, but is
+ * served on those of the running app.
+ */
 export function besideDefinition(wanted: Definition, living: Definition, { id, instances, was }: Beside): Definition {
   const { portDefinitions, container, ...rest } = wanted
   const served = servicePortsIn(asMarathonShows('app', living)).map(({ number: port }, index) => [
@@ -55,7 +58,7 @@ const withFreePorts = (container: Json): Json =>
     ? { ...container, portMappings: container.portMappings.map(each => withPort(each, 'servicePort')) }
     : container
 
-/** 0 lets Marathon choose. */
+/** Sets the port to 0, which lets Marathon choose one. */
 const withPort = (definition: Json, field: 'port' | 'servicePort'): Json =>
   isObject(definition) ? { ...definition, [field]: 0 } : definition
 

@@ -21,7 +21,8 @@ import { largestFile, parseDefinitions } from '../files.ts'
 import { renderAsPlanned } from './from-package.ts'
 
 /**
- * Plans never contain definitions, which may hold secrets. @throws Error if the source was changed
+ * Loads a definition from its source. Plans never contain definitions, because they may hold secrets.
+ * @throws Error if the source was changed
  */
 export async function wantedApp(
   world: World,
@@ -50,7 +51,10 @@ async function heldInFile({ file, sha256: wanted }: Extract<DefinitionSource, { 
   return contentsOfFile(located.value, file).apps
 }
 
-/** In the same form as those from Marathon. @throws DcosctlError USAGE for an id that Marathon would refuse */
+/**
+ * Returns a file's apps and groups in the same form as those read from Marathon.
+ * @throws DcosctlError USAGE for an id that Marathon would refuse
+ */
 export function contentsOfFile(value: unknown, file: string): AppsAndGroups {
   const [found, bodies] = [definitionsIn(new LocatedValue(value)), groupBodiesIn(new LocatedValue(value))]
   const wrong = [...found, ...bodies].find(

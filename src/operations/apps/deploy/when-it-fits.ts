@@ -1,4 +1,4 @@
-// Starts a deployment as soon as Marathon takes another one.
+// Delays a deployment while Marathon is at its limit of concurrent deployments.
 
 import { setTimeout as wait } from 'node:timers/promises'
 import { Failed } from '../../../base/errors.ts'
@@ -13,7 +13,10 @@ import type { Performer } from '../../../engine/ports.ts'
 
 const pollIntervalMs = 2_000
 
-/** Tries again while Marathon has too many deployments. It looks first each time: others work on the cluster, too. */
+/**
+ * Wraps a handler to retry while Marathon has too many deployments. It probes before each retry, because others may
+ * change the app meanwhile.
+ */
 export const whenItFits = <A extends { readonly do: string; readonly within: number }>(
   does: Performer<A, World>,
 ): Performer<A, World> => ({
@@ -44,7 +47,7 @@ async function crowding(marathon: Service) {
   const reasons = sayWhyWaiting(waiting)
   return {
     state: `Marathon runs ${running.length} deployments and allows no more${reasons}`,
-    // It refuses rollbacks as well.
+    // Suggest --stop, because at its limit Marathon refuses rollbacks too.
     advice: `Give them what they need, or stop one: \`dcosctl apps cancel --stop ${quoteIfNeeded((waiting[0] ?? running[0])?.id ?? 'ID')}\``,
   }
 }

@@ -24,13 +24,16 @@ const merge = (all: readonly Result[]): Result => ({
 })
 
 interface Options {
-  /** A file, beside those that lie with the definitions. */
+  /** The path of an extra exceptions file, used in addition to those next to the definitions. */
   readonly exceptions?: string | undefined
   readonly fix?: boolean
   readonly cluster?: LiveCluster
 }
 
-/** @throws DcosctlError USAGE if a file can't be read, or none has a definition */
+/**
+ * Lints all definitions in the given files and folders.
+ * @throws DcosctlError USAGE if a file can't be read, or none has a definition
+ */
 export async function lintFiles(
   paths: readonly string[],
   { exceptions, fix = false, cluster }: Options = {},
@@ -51,7 +54,10 @@ export async function lintFiles(
   throw noDefinitions(paths)
 }
 
-/** @throws DcosctlError USAGE if it is a pipe */
+/**
+ * Applies the automatic fixes to the file on disk.
+ * @throws DcosctlError USAGE if it is a pipe
+ */
 async function corrected(source: SourceFile): Promise<SourceFile> {
   const { fixes } = lint(source, source.exceptions)
   const fixed = fixes.length > 0 ? applyFixes(source, fixes) : undefined
@@ -63,7 +69,7 @@ async function corrected(source: SourceFile): Promise<SourceFile> {
   return { ...source, ...fixed }
 }
 
-/** Checks the files with the agents of the cluster; without files, all running apps. */
+/** Lints the files against the cluster's agents, or all running apps if no files are given. */
 export const lintLive = (flags: ConfigFlag & Pick<Options, 'exceptions'>, paths: readonly string[]): Promise<Result> =>
   withWorld(flags, world => lintInCluster(world, paths, flags))
 
@@ -75,12 +81,12 @@ export async function lintInCluster(
   const allowed = await readExceptions(exceptions)
   const cluster = await liveCluster(world)
   if (paths.length > 0) return lintFiles(paths, { exceptions, cluster })
-  // What runs together has no conflicts, so each is checked alone.
+  // Apps that already run together can't conflict, so lint each one alone.
   return merge(cluster.apps.map(app => lint(runningSource(app), allowed, { ...cluster, apps: [app], groups: [] })))
 }
 
 export function ruleBroken(findings: readonly LintFinding[], least: Severity): DcosctlError | undefined {
-  // A definition that is right for its cluster must not fail in a CI that can't reach it.
+  // Treat `depends-on-cluster` as a note: a valid definition must not fail in a CI that can't reach its cluster.
   const grave = findings.filter(({ rule, severity }) =>
     isAtLeast(rule === marathonRules.cluster.id ? 'note' : severity, least),
   )

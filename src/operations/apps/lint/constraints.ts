@@ -4,10 +4,13 @@ import { matching, tookTooLong } from './matching.ts'
 import { isTemplate } from './rule.ts'
 import type { Constraint } from './workload.ts'
 
-/** Without its place in the definition. */
+/** A constraint without its location in the definition. */
 export type PlainConstraint = Omit<Constraint, 'at'>
 
-/** Whether a single instance may run on an agent. No agent is found with an expression that takes too long. */
+/**
+ * Returns a predicate that tells whether one instance may run on an agent. A regex that takes too long matches no
+ * agent.
+ */
 export function allowing(constraint: PlainConstraint, agents: readonly AgentOffers[]): (agent: AgentOffers) => boolean {
   const { field, operator, value } = constraint
   if (!isKnown(field) || [field, operator, value ?? ''].some(isTemplate)) return () => true
@@ -30,13 +33,13 @@ export function allowing(constraint: PlainConstraint, agents: readonly AgentOffe
   }
 }
 
-/** Mesos does not list regions and zones among the attributes. */
+/** False for `@` fields other than `@hostname`: Mesos doesn't list regions and zones among the attributes. */
 const isKnown = (field: string): boolean => !field.startsWith('@') || field === '@hostname'
 
 export const valueOn = (agent: AgentOffers, field: string): string | undefined =>
   ['hostname', '@hostname'].includes(field) ? agent.hostname : agent.attributes[field]
 
-/** The agents' values that match; undefined as for `matching`. */
+/** Returns the agents' values that match the regex, or undefined if matching took too long. */
 function matchesOn(
   { field, value }: PlainConstraint,
   agents: readonly AgentOffers[],
@@ -61,8 +64,8 @@ export function isTooSlow({ operator, value }: PlainConstraint, agents: readonly
 }
 
 /**
- * How many different values of its field the instances need (mesosphere/marathon Constraints.scala:
- * GROUP_BY fills no group twice before it has seen as many as it names).
+ * Returns how many distinct values of the constraint's field the instances need. GROUP_BY fills no group twice until it
+ * has seen as many groups as it names (mesosphere/marathon Constraints.scala).
  */
 export function valuesNeeded({ field, operator, value }: Constraint, instances: number): number {
   if (!isKnown(field)) return 0

@@ -1,4 +1,4 @@
-// Reads exceptions from the rules, each with a reason.
+// Parses the file of exceptions to the lint rules. Each exception needs a reason.
 
 import { z } from 'zod'
 import { wrongUsage } from '../../../base/errors.ts'
@@ -10,7 +10,7 @@ const schema = z.strictObject({
   exceptions: z.array(
     z.strictObject({
       rule: z.enum(rules.map(({ id }) => id)),
-      /** An app, or a group with everything in it. */
+      /** The id of an app, or of a group to cover everything in it. */
       app: z.string().startsWith('/'),
       reason: z.string().trim().min(1),
     }),
@@ -27,7 +27,10 @@ export const either = (one: Exceptions, other: Exceptions): Exceptions => ({
   allow: (rule, app) => one.allow(rule, app) || other.allow(rule, app),
 })
 
-/** @throws DcosctlError USAGE with the line of the first mistake */
+/**
+ * Parses an exceptions file.
+ * @throws DcosctlError USAGE with the line of the first mistake
+ */
 export function parseExceptions(text: string, path: string): Exceptions {
   const located = locatedText(text)
   const refuse = (line: number, says: string) =>

@@ -12,7 +12,7 @@ export const amountNames = ['cpus', 'mem', 'disk', 'gpus'] as const satisfies re
 
 interface Place {
   readonly agent: AgentOffers
-  /** What the agent has for the app, used or not. */
+  /** The agent's resources that the app may use, whether or not they are in use now. */
   readonly room: AgentSize
 }
 
@@ -26,15 +26,15 @@ const wantedBy = (workload: Workload, cluster: LiveCluster, constraints = worklo
   roles: usableRoles(workload, cluster),
 })
 
-/** Agents that satisfy the constraints, whatever their size. */
+/** Returns the agents that satisfy the constraints, whatever their size. */
 export const allowedPlaces = (workload: Workload, cluster: LiveCluster, constraints?: readonly Constraint[]) =>
   allowed(wantedBy(workload, cluster, constraints), cluster.agents)
 
-/** Those that are also large enough for an instance. */
+/** Returns the agents that satisfy the constraints and are large enough for one instance. */
 export const placesFor = (workload: Workload, cluster: LiveCluster) =>
   largeEnough({ ...wantedBy(workload, cluster), needs: neededBy(workload) }, cluster.agents)
 
-/** A place takes 8 bytes in each list, and about 100 where it is made, once for each set of roles. */
+/** Cache limits. A candidate takes 8 bytes in each list, plus about 100 bytes once per set of roles. */
 const [mostPlaces, mostRooms] = [3_000_000, 300_000]
 
 const largeEnough = remembered(mostPlaces, ({ needs, ...wanted }: Wanted & { readonly needs: AgentSize }, agents) =>
@@ -50,7 +50,7 @@ const offering = remembered(mostRooms, (roles: readonly string[], agents) =>
   agents.map((agent): Place => ({ agent, room: roomOn(agent, roles) })),
 )
 
-/** Marathon puts resources of several roles together (mesosphere/marathon ResourceMatcher.consumeResources). */
+/** Marathon combines the resources of several roles (mesosphere/marathon ResourceMatcher.consumeResources). */
 function roomOn({ resources }: AgentOffers, roles: readonly string[]): AgentSize {
   const room = { cpus: 0, mem: 0, disk: 0, gpus: 0 }
   for (const [role, size] of resources)
@@ -58,7 +58,7 @@ function roomOn({ resources }: AgentOffers, roles: readonly string[]): AgentSize
   return room
 }
 
-/** Each instance needs the sum. */
+/** Returns every request for this resource in the definition. One instance needs their sum. */
 export const neededParts = (
   { resources, persistentVolumes }: Workload,
   name: keyof AgentSize,
@@ -72,9 +72,9 @@ export function neededBy(workload: Workload): AgentSize {
   return { cpus: sum('cpus'), mem: sum('mem'), disk: sum('disk'), gpus: sum('gpus') }
 }
 
-/** Mesos counts in thousandths (apache/mesos src/common/values.cpp). */
+/** Compares with a tolerance, because Mesos counts in thousandths (apache/mesos src/common/values.cpp). */
 export const isEnough = (room: number, need: number): boolean => need < room + 0.0005
 
-/** What offers no processor runs nothing, whatever the app needs. */
+/** An agent that offers no CPU can run nothing, whatever the app needs. */
 const hasRoom = (room: AgentSize, needs: AgentSize): boolean =>
   room.cpus > 0 && amountNames.every(name => isEnough(room[name], needs[name]))

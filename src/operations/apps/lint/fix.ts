@@ -1,4 +1,4 @@
-// Corrects a file in place: only names and values that a rule replaces, no spaces or comments.
+// Applies lint fixes to a file's text, replacing only names and values. Whitespace and comments stay.
 import { isDeepStrictEqual } from 'node:util'
 import type { Path } from '../../../formats/located-text.ts'
 import { type DefinitionFile, parseDefinitions } from '../files.ts'
@@ -8,11 +8,11 @@ export interface Fix {
   /** A new name for the field. */
   readonly name?: string
   readonly value?: unknown
-  /** The value becomes text as it is written: 1.10, not 1.1. */
+  /** Turns the value into a string exactly as it is written: "1.10", not "1.1". */
   readonly quoted?: true
 }
 
-/** Undefined if that would change anything else, which happens where YAML uses a value several times. */
+/** Returns the fixed file, or undefined if a fix would change anything else, as happens with YAML anchors. */
 export function applyFixes(source: DefinitionFile, fixes: readonly Fix[]): DefinitionFile | undefined {
   const { file, text } = source
   const known = fixes.map(fix => (fix.quoted ? { ...fix, value: writtenAt(source, fix.path) } : fix))
@@ -36,13 +36,13 @@ export function applyFixes(source: DefinitionFile, fixes: readonly Fix[]): Defin
   return { file, text: corrected, ...located }
 }
 
-/** A number or `true`; undefined for anything else, such as the name of an anchor. */
+/** Returns the source text of a number or boolean; undefined for anything else, such as an anchor. */
 function writtenAt({ text, rangeOf }: DefinitionFile, path: Path): string | undefined {
   const written = text.slice(...(rangeOf(path) ?? [0, 0]))
   return /^[\w.+-]+$/.test(written) ? written : undefined
 }
 
-/** Without anything shared, as YAML has it. */
+/** Copies a value so that no parts are shared, as they are with YAML anchors. */
 const plain = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
 function withFixes(value: unknown, fixes: readonly Fix[]): unknown {
@@ -50,7 +50,7 @@ function withFixes(value: unknown, fixes: readonly Fix[]): unknown {
   const above = (path: Path) =>
     Object(path.slice(0, -1).reduce<unknown>((spot, key) => Reflect.get(Object(spot), key), all))
   for (const fix of fixes) if (fix.value !== undefined) Reflect.set(above(fix.path), fix.path.at(-1) ?? '', fix.value)
-  // Names last: the paths of the values have the old ones.
+  // Rename fields last, because the paths of the values use the old names.
   for (const { path, name } of fixes) {
     const [parent, old = ''] = [above(path), path.at(-1)]
     if (name === undefined) continue

@@ -14,7 +14,7 @@ import { brokenFile, riskRules } from './rules/index.ts'
 import { problemOf } from './rules/marathon.ts'
 import { workloadsIn } from './workload.ts'
 
-/** The output of `--json`; scripts rely on the names. */
+/** One finding, as `--json` prints it. Scripts rely on the field names. */
 export interface LintFinding {
   readonly rule: string
   readonly severity: Severity
@@ -26,19 +26,19 @@ export interface LintFinding {
   readonly suggestion: string
 }
 
-/** A file, or the running cluster. */
+/** The input to lint: a file, or a definition from the running cluster. */
 export interface LintSource extends LocatedText {
   readonly file: string
 }
 
 export interface Linted {
   readonly findings: readonly LintFinding[]
-  /** Changes that don't affect what runs. */
+  /** Automatic fixes. They never change how an app runs. */
   readonly fixes: readonly Fix[]
   readonly workloads: number
 }
 
-/** More would not fit into one text as JSON. */
+/** The JSON for more findings would exceed the maximum string length. */
 const mostFindings = 1_000_000
 
 export const lintBroken = ({ file, line, says }: BrokenFile): Linted => ({
@@ -58,7 +58,10 @@ export const lintBroken = ({ file, line, says }: BrokenFile): Linted => ({
   workloads: 0,
 })
 
-/** @throws DcosctlError USAGE if there are too many findings */
+/**
+ * Checks one source against all rules.
+ * @throws DcosctlError USAGE if there are too many findings
+ */
 export function lint(source: LintSource, exceptions: Exceptions, cluster?: LiveCluster): Linted {
   const file = new LocatedValue(source.value)
   const workloads = workloadsIn(file)

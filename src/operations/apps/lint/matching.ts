@@ -1,10 +1,10 @@
-// Matches names with a regular expression from an app, which may have been written to take years.
+// Matches names against an app's regular expression, with a timeout against catastrophic backtracking.
 import { createContext, Script } from 'node:vm'
 import { hasCode } from '../../../base/errors.ts'
 import type { AgentOffers } from '../../../clients/mesos/agent-offers.ts'
 
 const longestMs = 300
-/** After so many slow expressions nobody waits for another one. */
+/** After this many expressions have timed out, no more are tried. */
 const mostSlow = 5
 
 interface Question {
@@ -13,7 +13,7 @@ interface Question {
   found: Set<string>
 }
 
-// Only what runs in a context of its own can be interrupted.
+// The match runs in its own VM context, because only that can be interrupted.
 const question: Question = { pattern: /^/, names: [], found: new Set() }
 const context = createContext(question)
 const script = new Script('for (const name of names) if (pattern.test(name)) found.add(name)')
@@ -25,7 +25,7 @@ const slowOn = new WeakMap<Agents, Set<string>>()
 export const tookTooLong = (pattern: RegExp, agents: Agents): boolean =>
   slowOn.get(agents)?.has(pattern.source) ?? false
 
-/** The names of these agents that match; undefined if it took too long, or others have before. */
+/** Returns the matching names, or undefined if this pattern timed out or too many others did. */
 export function matching(pattern: RegExp, names: readonly string[], agents: Agents): ReadonlySet<string> | undefined {
   const slow = slowOn.get(agents) ?? new Set()
   if (slow.has(pattern.source) || slow.size >= mostSlow) return undefined

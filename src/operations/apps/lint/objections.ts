@@ -1,4 +1,4 @@
-// Collects what Marathon objects to in one file.
+// Collects the validation errors that Marathon would raise for one file.
 import { type AppOrPod, withDependencies } from '../../../clients/marathon/apps-in-groups.ts'
 import { groupsAround } from '../../../clients/marathon/ids.ts'
 import type { LocatedValue } from '../../../clients/marathon/located-value.ts'
@@ -20,7 +20,7 @@ export function* objectionsIn(file: LocatedValue, cluster: LiveCluster | undefin
   const [found, bodies] = [definitionsIn(file), groupBodiesIn(file)]
   const groups = bodies.map(settingsOfGroup)
   const settings = withGroups(cluster?.settings ?? dcosSettings, groups)
-  // Nobody sends an answer of GET /v2/groups as it is. dcosctl takes the apps out of it.
+  // Skip group validation for a GET /v2/groups response: dcosctl only extracts its apps, and nobody sends it as is.
   const isAnswer = bodies.some(({ top }) => top.at('version').isThere && top.at('pods').isThere)
   if (!isAnswer)
     for (const body of bodies) yield* placed(body, objectionsToGroup(body.top.value, { settings, group: body.group }))
@@ -29,7 +29,7 @@ export function* objectionsIn(file: LocatedValue, cluster: LiveCluster | undefin
   const own = found.filter(({ id }) => id !== '').map(each => ({ ...each, definition: standingAlone(each) }))
   const members = withDependencies(own, [...(cluster?.groups ?? []), ...groups])
   const kinds = new Map(own.map(({ id, kind }) => [id, kind]))
-  // Most files can't conflict with anything, and there may be thousands.
+  // Skip the conflict search when possible: most files can't conflict, and there may be thousands.
   const mayConflict = members.some(
     ({ id, kind, top, dependsOn }) =>
       running.get(id)?.kind !== kind || dependsOn.length > 0 || volumesOf(top, 'external').length > 0,
@@ -41,7 +41,7 @@ export function* objectionsIn(file: LocatedValue, cluster: LiveCluster | undefin
     const group = isAnswer ? undefined : each.group
     const kind = group !== undefined && top.path.at(-2) === 'apps' ? 'app' : each.kind
     const { objections } = interpret(kind, top.value, { settings, group, before: running.get(id)?.definition })
-    // The name of a top-level group is a role.
+    // A top-level group's name is also a role, so a placeholder there leaves role checks undecided.
     const isOpen = ({ dependsOn }: Objection) => dependsOn !== undefined && isTemplate(groupsAround(id)[0] ?? '')
     yield* placed(each, [...objections.filter(one => !isOpen(one)), ...(conflicts.get(id) ?? [])])
   }
@@ -58,7 +58,10 @@ function runningIn(cluster: LiveCluster | undefined): ReadonlyMap<string, AppOrP
 
 const withPorts = ['container', 'healthChecks', 'readinessChecks', 'check']
 
-/** What can't be judged while a placeholder stands in such a place. '' is the definition as a whole. */
+/**
+ * The fields that can't be validated while the matching path holds a template placeholder. '' means the whole
+ * definition.
+ */
 const decidedBy: readonly (readonly [place: RegExp, fields: readonly string[]])[] = [
   [/^container(\.docker|\.type)?$/, ['', 'gpus', ...withPorts]],
   [/^(networks(\.\d+(\.mode|\.name)?)?|container\.docker\.network)$/, withPorts],
@@ -78,7 +81,10 @@ function undecidedFields({ top, group }: PlacedObjection['of'], objections: read
   ])
 }
 
-/** Without placeholders of templates, and without what only follows from a value of the wrong type. */
+/**
+ * Locates the objections, dropping those caused by template placeholders or that only follow from a wrongly typed
+ * value.
+ */
 function placed(of: PlacedObjection['of'], objections: readonly Objection[]): readonly PlacedObjection[] {
   const fieldOf = ({ path }: Objection) => path.slice(0, path[0] === 'containers' ? 3 : 2).join('/')
   const malformed = new Set(objections.filter(({ is }) => is === 'malformed').map(fieldOf))

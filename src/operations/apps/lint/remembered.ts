@@ -1,9 +1,9 @@
-// Remembers lists of agents: thousands of apps ask the same few questions.
+// Caches agent lookups, because thousands of apps make the same few queries.
 import type { AgentOffers } from '../../../clients/mesos/agent-offers.ts'
 
 type Agents = readonly AgentOffers[]
 
-/** Once all lists together have more than `most` items, it starts again. */
+/** Memoizes `find`. The cache is cleared once its lists together exceed `maxItems` items. */
 export function remembered<Question, Item>(
   most: number,
   find: (question: Question, agents: Agents) => readonly Item[],

@@ -8,10 +8,10 @@ import { table } from '../../../cli/table.ts'
 import type { LintFinding } from './lint.ts'
 import { explained } from './rules/index.ts'
 
-/** What runs has no lines. */
+/** True for definitions from the running cluster, which have no line numbers. */
 const isLive = (file: string): boolean => file === 'live'
 
-/** Nobody reads more on a terminal. */
+/** The most findings to print on a terminal; `--json` has all of them. */
 const mostShown = 1000
 
 export function lintText(findings: readonly LintFinding[], workloads: number, colours: boolean): string {
@@ -27,7 +27,7 @@ export function lintText(findings: readonly LintFinding[], workloads: number, co
 }
 
 function findingsTable(found: readonly LintFinding[], colours: boolean): string {
-  // The line alone says where, unless several findings share it.
+  // The line number locates a finding. Add the path if several findings share a line.
   const onLine = Map.groupBy(found, ({ line }) => line)
   const rows = found.flatMap(({ file, line, path, severity, message, suggestion, rule }) => {
     const needsPath = path !== '' && (isLive(file) || (onLine.get(line)?.length ?? 0) > 1)
@@ -53,10 +53,10 @@ function summary(findings: readonly LintFinding[], workloads: number): string {
 const uriOf = (file: string): string =>
   isAbsolute(file) ? pathToFileURL(file).href : file.split('/').map(encodeURIComponent).join('/')
 
-/** Names in it are no links (SARIF 2.1.0, 3.11.6 "Messages with embedded links"). */
+/** Escapes text that SARIF would read as a link (SARIF 2.1.0, 3.11.6 "Messages with embedded links"). */
 const withoutLinks = (text: string): string => text.replaceAll('](', '\\](')
 
-/** https://docs.oasis-open.org/sarif/sarif/v2.1.0 */
+/** Returns the findings in SARIF format: https://docs.oasis-open.org/sarif/sarif/v2.1.0 */
 export const sarif = (findings: readonly LintFinding[], version: string): object => ({
   $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
   version: '2.1.0',

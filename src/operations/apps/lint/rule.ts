@@ -1,4 +1,4 @@
-// Describes a rule. To add one, write it in `rules/` and list it in `rules/index.ts`.
+// Types and helpers for lint rules. To add a rule, write it in `rules/` and list it in `rules/index.ts`.
 
 import type { Severity } from '../../../base/severity.ts'
 import type { LiveMarathon } from '../../../clients/marathon/live-settings.ts'
@@ -10,23 +10,23 @@ import type { Workload } from './workload.ts'
 export interface RuleProblem {
   readonly at: LocatedValue
   readonly message: string
-  /** Stands after an arrow, without a full stop. */
+  /** The suggested fix. It is printed after an arrow, so it has no full stop. */
   readonly suggestion: string
-  /** What `--fix` writes. Marathon must make the same app of it, or it would restart. */
+  /** The edits that `--fix` makes. Marathon must see the same app afterwards, or it would restart it. */
   readonly fixes?: readonly Fix[]
 }
 
-/** For rules that find one thing at a time. */
+/** Wraps one problem in a list, for rules that find one at a time. */
 export const oneProblem = (at: LocatedValue, message: string, suggestion: string): readonly RuleProblem[] => [
   { at, message, suggestion },
 ]
 
-/** What people read about a rule. */
+/** The user-facing description of a lint rule. */
 export interface Explained {
   readonly id: string
-  /** `error`: Marathon refuses it, or it can't work. */
+  /** `error` means that Marathon refuses the definition, or that it can't work. */
   readonly severity: Severity
-  /** For people who see the rule for the first time. */
+  /** An explanation of why the rule matters, written for a newcomer. */
   readonly why: string
 }
 
@@ -35,16 +35,16 @@ export interface LiveCluster extends LiveMarathon {
 }
 
 export interface Rule extends Explained {
-  /** `cluster` is undefined unless it was asked. */
+  /** Returns the problems in one workload. `cluster` is only set with `--live`. */
   find(workload: Workload, cluster: LiveCluster | undefined): readonly RuleProblem[]
 }
 
-/** For rules that look at each container alone. */
+/** Builds a rule's `find` from a function that checks one container. */
 export const everyContainer =
   (find: (container: Workload['containers'][number]) => readonly RuleProblem[]): Rule['find'] =>
   ({ containers }) =>
     containers.flatMap(find)
 
-/** Placeholders of templates, which are filled in before Marathon sees them. */
+/** True if the text has a template placeholder, which is filled in before Marathon sees it. */
 export const isTemplate = (text: string): boolean =>
   /\$\{|\{\{|<[^<>]+>|%\w+%|@\w+@|\$[A-Z]|^\$\w+$|\$\([\w.]+\)|#\{|\(\([\w.-]+\)\)|__[A-Z_]{1,64}__/.test(text)

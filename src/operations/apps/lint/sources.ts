@@ -1,4 +1,4 @@
-// Reads what `apps lint` checks: files with their exceptions, or running apps.
+// Reads the input of `apps lint`: files with their exceptions, or running apps.
 
 import { existsSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
@@ -19,7 +19,10 @@ export interface SourceFile extends DefinitionFile {
   readonly exceptions: Exceptions
 }
 
-/** `given` count for all files. @throws DcosctlError USAGE for what can't be read */
+/**
+ * Yields each file with its exceptions. Those in `given` apply to all files.
+ * @throws DcosctlError USAGE if a file can't be read
+ */
 export async function* readSources(
   paths: readonly string[],
   given: Exceptions,
@@ -34,8 +37,8 @@ export async function* readSources(
 }
 
 /**
- * Those of a folder and of the folders above, up to the one that was named. A file that somebody
- * else put above that must not hide findings.
+ * Looks up the exceptions of a folder and its parents, up to the `named` path. A file that somebody else put higher up
+ * must not hide findings.
  */
 function exceptionsWithin(named: string): (folder: string) => Promise<Exceptions> {
   const known = new Map<string, Exceptions>()
@@ -43,7 +46,7 @@ function exceptionsWithin(named: string): (folder: string) => Promise<Exceptions
     const before = known.get(folder)
     if (before) return before
     const own = await exceptionsIn(folder)
-    // A named file lies below its folder.
+    // The relative path is `..` if `named` is a file in this folder.
     const isTop = ['', '..'].includes(relative(named, folder))
     const found = isTop ? own : either(own, await find(dirname(folder)))
     known.set(folder, found)
@@ -59,7 +62,10 @@ async function exceptionsIn(folder: string): Promise<Exceptions> {
   return readExceptions(path)
 }
 
-/** @throws DcosctlError USAGE if it can't be read */
+/**
+ * Reads an exceptions file, if a path is given.
+ * @throws DcosctlError USAGE if it can't be read
+ */
 export const readExceptions = async (path: string | undefined): Promise<Exceptions> =>
   path === undefined ? noExceptions : parseExceptions(await readText(path), path)
 
@@ -68,7 +74,7 @@ export async function liveCluster(world: World): Promise<LiveCluster> {
   return { ...marathon, agents }
 }
 
-/** A definition as in a file, without Marathon's additions. */
+/** Returns a running app as it would appear in a file, without the fields that Marathon adds. */
 export const runningSource = ({ definition }: AppOrPod): LintSource => ({
   file: 'live',
   value: definitionOf(definition),

@@ -4,12 +4,12 @@ import type { LocatedValue } from '../../../clients/marathon/located-value.ts'
 import { definitionsIn, type FoundDefinition } from '../definitions.ts'
 
 export interface Container {
-  /** For an app, the app itself. */
+  /** The container's definition. For an app, this is the whole app. */
   readonly top: LocatedValue
   readonly image: LocatedValue
-  /** MB. */
+  /** The memory limit in MB. */
   readonly memory: LocatedValue
-  /** Shell lines, or arguments. */
+  /** The shell command and the arguments. */
   readonly commands: readonly LocatedValue[]
   readonly variables: readonly (readonly [name: string, value: LocatedValue])[]
   readonly artifacts: readonly LocatedValue[]
@@ -28,7 +28,7 @@ export interface Workload extends Omit<FoundDefinition, 'group'> {
   readonly containers: readonly Container[]
 }
 
-/** `["hostname", "UNIQUE"]` in an app, `{fieldName, operator, value}` in a pod. */
+/** A placement constraint: `["hostname", "UNIQUE"]` in an app, `{fieldName, operator, value}` in a pod. */
 export interface Constraint {
   readonly at: LocatedValue
   readonly field: string

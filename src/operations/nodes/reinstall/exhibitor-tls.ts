@@ -1,5 +1,5 @@
-// Puts a master's own TLS files for Exhibitor back, from a backup.
-// Without them it starts without TLS, and can't reach the others (dcos/dcos bootstrap_exhibitor_tls.py).
+// Restores a master's Exhibitor TLS files from a backup. Without them Exhibitor starts without TLS, and can't reach the
+// other masters (dcos/dcos bootstrap_exhibitor_tls.py).
 import { openSource } from '../../../backup/read/open-source.ts'
 import { pinnedNamed } from '../../../backup/read/pinned-object.ts'
 import { refused } from '../../../base/errors.ts'
@@ -15,7 +15,10 @@ import type { NodeName } from '../../../plan/types.ts'
 import { collected } from '../../../store/bytes.ts'
 import { inventoryOf } from './inventory.ts'
 
-/** From the newest signed backup with files of this master. @throws DcosctlError REFUSED, or USAGE without an identity */
+/**
+ * Finds the TLS files in the newest signed backup that has this master's files.
+ * @throws DcosctlError REFUSED, or USAGE without an identity
+ */
 export async function pinTlsFiles(world: World, node: NodeName, identity: string | undefined): Promise<BackupSource> {
   const store = await world.store()
   const archive = `nodes/${node}.tar`
@@ -35,7 +38,7 @@ export async function pinTlsFiles(world: World, node: NodeName, identity: string
 const names = [...keyStores, 'root-cert.pem', 'client-cert.pem', 'client-key.pem']
 const largestFile = 1024 * 1024
 
-/** Only files with these names: the archive was made on a node. */
+/** Extracts only the known file names, because an archive made on a node is not trusted. */
 export async function tlsFilesIn(tar: AsyncIterable<unknown>): Promise<ReadonlyMap<string, Buffer>> {
   const files = new Map<string, Buffer>()
   for await (const entry of tarEntries(tar)) {
@@ -46,7 +49,7 @@ export async function tlsFilesIn(tar: AsyncIterable<unknown>): Promise<ReadonlyM
   return files
 }
 
-/** DC/OS takes the folder for complete as soon as it is there. */
+/** Files are staged here first, because DC/OS treats the real folder as complete as soon as it exists. */
 const staging = `${tlsFolder}.new`
 
 export const restoreExhibitorTls: Does<'restore-exhibitor-tls'> = {
@@ -61,7 +64,7 @@ export const restoreExhibitorTls: Does<'restore-exhibitor-tls'> = {
       })
     await run(`${rootFolderFunctions}rootsFolder ${staging}`)
     const host = await world.hosts.host(node)
-    // Exhibitor's unit gives the key stores to its group, which may not exist yet.
+    // Write the files as root. Exhibitor's unit gives the key stores to its group, which may not exist yet.
     for (const [name, bytes] of files)
       await host.put(`${staging}/${name}`, bytes, { as: 'root', mode: name.endsWith('-cert.pem') ? 0o644 : 0o600 })
     await run(`chmod 755 ${staging}; mv -T --backup=numbered ${staging} ${tlsFolder}; sync`)

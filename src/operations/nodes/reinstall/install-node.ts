@@ -14,7 +14,7 @@ import { recheckConfiguration } from './same-configuration.ts'
 type Install = ActionOf<'install-node'>
 
 export const installNode: Does<'install-node'> = {
-  // Broken packages may have the right version: only this run's own installation counts.
+  // Only this run's own installation counts, because broken packages may have the right version.
   async look(action, world, context) {
     const step = await lookAtScript(world, action.node, context)
     if (step.state === 'running') return 'under-way'
@@ -22,7 +22,7 @@ export const installNode: Does<'install-node'> = {
     return step.state === 'ended' && step.exit === 0 && (await isInstalled(world, action)) ? 'in-place' : 'absent'
   },
 
-  /** The next try moves aside whatever this one has left. */
+  /** A retry is safe: it moves aside whatever the previous attempt left. */
   async perform(action, world, context) {
     const { node, version } = action
     const says = 'install script'

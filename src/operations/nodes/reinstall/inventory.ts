@@ -1,4 +1,4 @@
-// Asks a node what it has of DC/OS.
+// Lists the parts of DC/OS that are installed on a node.
 
 import type { World } from '../../../cluster/context/world.ts'
 import { inventoryScript, readInventory } from '../../../cluster/dcos/inventory.ts'

@@ -1,4 +1,4 @@
-// Finds out what becomes of an agent's tasks, data and id when it is reinstalled.
+// Plans an agent's reinstallation, and what happens to its tasks, data and id.
 import { resolve } from 'node:path'
 import { type ReinstallOptions, reinstallAgent } from '../../../../runbooks/reinstall.ts'
 import { counted } from '../../../base/text/list-some.ts'

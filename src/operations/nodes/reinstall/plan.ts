@@ -1,4 +1,4 @@
-// Plans `node reinstall`, and refuses what would not be safe. Changes nothing.
+// Plans `node reinstall`, and refuses if it would not be safe.
 
 import { emptyMachine, type ReinstallOptions, reinstallMaster } from '../../../../runbooks/reinstall.ts'
 import { because, refused, wrongUsage } from '../../../base/errors.ts'
@@ -33,7 +33,10 @@ export interface ReinstallFlags {
 
 const byHand = 'see "Reinstalling by hand" in runbooks/nodes.md'
 
-/** @throws DcosctlError USAGE or REFUSED */
+/**
+ * Returns the plan for `node reinstall`, without changing anything.
+ * @throws DcosctlError USAGE or REFUSED
+ */
 export async function planReinstall(world: World, name: string, flags: ReinstallFlags, by: string): Promise<DcosPlan> {
   const { accept, reason, identity } = flags
   const [node = name] = await chooseNodes(world, { names: [name] })
@@ -133,14 +136,14 @@ async function pinScript(world: World, masters: readonly Inventory[], given: str
   const url = given ?? `${bootstrapUrl}/dcos_install.sh`
   const another = `say where the dcos_install.sh of ${version} is served:  --script-url URL`
   if (!webUrl.safeParse(url).success) throw wrongUsage(`${url} is not an http or https URL.`, another)
-  // Root runs that script: one master alone must not choose it.
+  // The script runs as root, so a single master must not be able to choose its URL.
   if (!given && masters.some(master => master.bootstrapUrl !== bootstrapUrl))
     throw refused('The masters name different bootstrap hosts.', another)
   const text = await fetchScript(await world.hosts.host(name), url).catch((error: unknown) => {
     throw refused(`${name} ${because(error)}.`, 'start the web server on the bootstrap host', `or ${another}`)
   })
   const [, found] = /^# {3}dcos image commit: (\w+)$/m.exec(text) ?? []
-  // A node upgrade script names its commit alike.
+  // A node upgrade script has the same commit line, so also look for an install-only flag.
   if (!found || !text.includes('--disable-preflight')) throw refused(`${url} is not a dcos_install.sh.`, another)
   if (found !== commit)
     throw refused(

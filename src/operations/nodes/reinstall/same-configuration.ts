@@ -17,11 +17,11 @@ interface MasterPackages {
 interface ServedScript {
   readonly url: string
   readonly text: string
-  /** The master that downloaded it. */
+  /** The master that downloaded the script. */
   readonly via: NodeName
 }
 
-/** Half is enough: a new configuration may have stopped at the very master that is reinstalled. */
+/** Half of the masters is enough: a reconfiguration may have stopped at the very master that is being reinstalled. */
 const isEnough = (count: number, masters: number): boolean => count * 2 >= masters
 
 /**
@@ -52,8 +52,8 @@ export async function requireSameConfiguration(
 }
 
 /**
- * Compares again, just before the node's services stop: a run may have been paused for days.
- * @throws DcosctlError REFUSED; why a master can't be asked, if too few can
+ * Compares the configuration again just before the node's services stop, because a run may have been paused for days.
+ * @throws DcosctlError REFUSED, or a master's connection error if too few masters answer
  */
 export async function recheckConfiguration(world: World, action: ActionOf<'install-node'>): Promise<void> {
   const { node, url } = action

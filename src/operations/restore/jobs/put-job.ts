@@ -65,9 +65,7 @@ const jobPath = (id: string): string => `/v1/jobs/${encodeURIComponent(id)}`
 
 type Send = (method: 'POST' | 'PUT' | 'DELETE', schedule: string, body?: object) => Promise<void>
 
-/**
- * Surplus schedules go first: Metronome takes one per job (dcos/metronome JobScheduleController).
- */
+/** Delete extra schedules first: Metronome allows only one per job (dcos/metronome JobScheduleController). */
 async function putSchedules(wanted: Job, current: Job | undefined, send: Send): Promise<void> {
   const before: ReturnType<typeof schedulesOf> = current ? schedulesOf(current) : new Map()
   const after = schedulesOf(wanted)

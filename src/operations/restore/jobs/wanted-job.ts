@@ -6,7 +6,10 @@ import { type Job, jobs } from '../../../clients/metronome/metronome.ts'
 import type { World } from '../../../cluster/context/world.ts'
 import type { BackupSource } from '../../../plan/actions.ts'
 
-/** @throws Error if it is not the planned backup, or has no such job */
+/**
+ * Returns one job from the backup.
+ * @throws Error if it is not the planned backup, or has no such job
+ */
 export async function wantedJob(world: World, source: BackupSource, id: string): Promise<Job> {
   const found = (await jobsOf(world, source)).find(job => job.id === id)
   if (found) return found

@@ -1,4 +1,4 @@
-// Puts replicated logs from a backup, or empty ones, beside those of the masters.
+// Stages replicated logs from a backup, or empty ones, next to the masters' current logs.
 
 import { openSource } from '../../../backup/read/open-source.ts'
 import { sayBytes } from '../../../base/text/bytes.ts'

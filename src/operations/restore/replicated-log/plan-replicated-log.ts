@@ -20,7 +20,7 @@ import { type Planner, type RestoreOptions, refuseOptions } from '../options.ts'
 import { sayVersions, versionOfMasters, versionsOf } from '../versions.ts'
 import { previewLogs, previewRebuiltLogs } from './preview.ts'
 
-/** KiB. Logs have tens of megabytes at most. */
+/** Extra free space to require. The logs take tens of megabytes at most. */
 const spareRoom = 64 * 1024
 
 export const planReplicatedLog: Planner = async (world, backup, options) => {
@@ -50,7 +50,10 @@ export const planReplicatedLog: Planner = async (world, backup, options) => {
   })
 }
 
-/** Without a backup. @throws DcosctlError REFUSED */
+/**
+ * Plans rebuilding one master's logs from the other masters, without a backup.
+ * @throws DcosctlError REFUSED
+ */
 export async function planRebuiltLogs(
   world: World,
   node: string,
@@ -99,7 +102,10 @@ interface Copy {
   readonly bytes: number
 }
 
-/** The copy that knows most. @throws DcosctlError REFUSED if none can be used for all masters */
+/**
+ * Returns the backup's most complete copy of the logs.
+ * @throws DcosctlError REFUSED if no copy can be used for all masters
+ */
 async function bestCopy(world: World, backup: Manifest, options: RestoreOptions): Promise<Copy> {
   const store = await world.store()
   const copies: Copy[] = []

@@ -7,7 +7,7 @@ import { type RegistrySummary, registryVariable, summarizeRegistry } from '../..
 import { notes } from '../../../plan/words.ts'
 
 export interface LogPreview {
-  /** When the backup was started. */
+  /** The time when the backup was started. */
   readonly taken: string
   readonly images: ReadonlyMap<LogName, GroupImage>
   readonly current: RegistrySummary | { readonly why: string }

@@ -1,6 +1,6 @@
-// Applies a difference to ZooKeeper, in an order that can be interrupted and repeated.
-// ACLs come last, because they may lock us out of what is below. Each change checks the version
-// that was compared, and each multi checks that this run still has the lock.
+// Applies a subtree diff to ZooKeeper, in an order that can be interrupted and repeated. ACLs come last, because they
+// may lock us out of the znodes below. Each change checks the version that was compared, and each multi checks that
+// this run still has the lock.
 
 import { Failed } from '../../../base/errors.ts'
 import { ActiveRequests } from '../../../clients/zookeeper/batch/active-requests.ts'
@@ -29,7 +29,7 @@ import {
 } from './changes.ts'
 import type { Difference } from './compare.ts'
 
-/** Whoever holds the lock raises this znode's version. */
+/** A znode whose version is raised by whoever takes the lock. Writes check it to detect a lost lock. */
 export interface Fence {
   readonly path: ByteString
   readonly version: number
@@ -38,7 +38,7 @@ export interface Fence {
 export interface ApplyOptions {
   readonly fence: Fence | undefined
   readonly hasCredentials: boolean
-  /** If a server doesn't know container znodes, they become persistent. */
+  /** False if a server doesn't support container znodes. They are then created as persistent ones. */
   readonly hasContainers: boolean
   readonly size?: BatchSize
   readonly signal?: AbortSignal
@@ -53,7 +53,7 @@ export class ChangedMeanwhile extends Failed {
   }
 }
 
-/** This run lost the lock. */
+/** Thrown when a write is rejected because this run has lost the lock. */
 export class FencedOff extends Failed {
   override readonly name = 'FencedOff'
 }
@@ -68,7 +68,10 @@ const aclsUnderWay = { requests: 256, bytes: 4 * 1024 * 1024 }
 /** Servers close the connection on larger requests, unless their jute.maxbuffer was raised. */
 const largestRequest = 0xfffff
 
-/** @throws ChangedMeanwhile, FencedOff, ConnectionLost, or the ZooKeeperError of a refusal */
+/**
+ * Makes all changes in the diff.
+ * @throws ConcurrentChangeError, FencedOffError, ConnectionLost, or the ZooKeeperError of a rejected change
+ */
 export async function apply(pipe: BatchClient, difference: Difference, options: ApplyOptions): Promise<void> {
   const { fence, size = usualBatch, signal, onProgress } = options
   const { acls } = difference

@@ -1,4 +1,4 @@
-// Writes changes as parts of ZooKeeper multis, and groups them into requests.
+// Encodes changes as operations of ZooKeeper multi requests, and groups them into batches.
 
 import type { FrameWriter } from '../../../clients/zookeeper/batch/frame-writer.ts'
 import { op, writeAcl } from '../../../clients/zookeeper/batch/protocol.ts'
@@ -7,7 +7,7 @@ import { OPEN_ACL } from '../../../formats/zookeeper/acl.ts'
 import type { ByteString } from '../../../formats/zookeeper/jute.ts'
 import type { WantedZnode } from './wanted.ts'
 
-/** Since apache/zookeeper 3.5.1. Version 3.4 closes the connection if you create one. */
+/** Container znodes exist since apache/zookeeper 3.5.1. Version 3.4 closes the connection if you create one. */
 export function hasContainers(version: string | undefined): boolean {
   const [, major = 0, minor = 0] = (/^(\d+)\.(\d+)/.exec(version ?? '') ?? []).map(Number)
   return major > 3 || (major === 3 && minor >= 5)
@@ -24,7 +24,7 @@ export type ZnodeChange =
 export const changedPath = (change: ZnodeChange): ByteString =>
   change.kind === 'create' ? change.znode.path : change.kind === 'count' ? change.parent : change.path
 
-/** Nobody sees it: it is created and removed in one transaction. */
+/** The name of the temporary child. Clients never see it: it is created and removed in one transaction. */
 const passing = 'dcosctl-counts'
 const containerFlag = 4
 
@@ -65,7 +65,7 @@ export function writeChange(to: FrameWriter, change: ZnodeChange): void {
   }
 }
 
-/** MultiHeader: type, done, err. */
+/** Writes a MultiHeader: type, done, err. */
 const part = (to: FrameWriter, type: number): void => void to.int(type).boolean(false).int(-1)
 export const endParts = (to: FrameWriter): void => void to.int(-1).boolean(true).int(-1)
 
@@ -90,7 +90,7 @@ export interface BatchSize {
   readonly bytes: number
 }
 
-/** Half of a server's limit for one request (jute.maxbuffer, 1 MiB). */
+/** The byte limit is half of a server's limit for one request (jute.maxbuffer, 1 MiB). */
 export const usualBatch: BatchSize = { parts: 500, bytes: 512 * 1024 }
 
 export interface ChangeBatch {
@@ -98,7 +98,7 @@ export interface ChangeBatch {
   readonly bytes: number
 }
 
-/** A change that is larger than a batch is sent alone. */
+/** Groups changes into batches. A change that exceeds the limits is sent alone. */
 export function* batches(changes: Iterable<ZnodeChange>, { parts, bytes }: BatchSize): Generator<ChangeBatch> {
   let batch: ZnodeChange[] = []
   let filled = 0

@@ -13,34 +13,34 @@ import type { Wanted, WantedZnode } from './wanted.ts'
 export interface MergeRule {
   /** `merge` only creates; `overwrite` also updates; `mirror` also removes. */
   readonly how: RestoreMode
-  /** `mirror` removes only what existed when the plan was made. */
+  /** `mirror` only removes znodes created up to this zxid, that is, before the plan was made. */
   readonly removesUpTo: bigint
 }
 
 export interface Difference {
-  /** Parents first. `temporarily`: its own ACL would lock us out, so it is set later. */
+  /** Znodes to create, parents first. `temporarily` is true if the real ACL would lock us out, so it is set later. */
   readonly creates: readonly { readonly znode: WantedZnode; readonly temporarily: boolean }[]
   readonly sets: readonly { readonly znode: WantedZnode; readonly version: number }[]
-  /** Children first. */
+  /** ACLs to set, children first. */
   readonly acls: readonly { readonly path: ByteString; readonly acl: readonly Acl[]; readonly version: number }[]
   /** Parents whose next sequential child would reuse a number. */
   readonly counters: readonly { readonly path: ByteString; readonly by: number }[]
-  /** Children first. */
+  /** Znodes to remove, children first. */
   readonly removes: readonly { readonly path: ByteString; readonly version: number }[]
-  /** Differs from the backup, but stays. */
+  /** Znodes that differ from the backup, but are left as they are. */
   readonly stays: {
-    /** `merge`: data or ACL differ. */
+    /** With `merge`: the number of znodes whose data or ACL differ. */
     readonly differing: number
-    /** Not in the backup. */
+    /** The number of znodes that are not in the backup. */
     readonly unknown: number
-    /** `mirror`: created after the plan was made. */
+    /** With `mirror`: znodes created after the plan was made. */
     readonly later: readonly ByteString[]
-    /** `mirror`: ephemeral znodes of clients. */
+    /** With `mirror`: the number of clients' ephemeral znodes. */
     readonly ephemeral: number
   }
   /** Ephemeral znodes at paths that the backup needs. Their clients must stop first. */
   readonly inTheWay: readonly ByteString[]
-  /** Not readable with our credentials; assumed to be as in the backup. */
+  /** Znodes that our credentials can't read. They are assumed to match the backup. */
   readonly unseen: readonly ByteString[]
   readonly current: { readonly znodes: number; readonly ephemerals: ReadonlyMap<ByteString, bigint> }
 }
@@ -48,15 +48,13 @@ export interface Difference {
 export const isNothing = ({ creates, sets, acls, counters, removes }: Difference): boolean =>
   creates.length + sets.length + acls.length + counters.length + removes.length === 0
 
-/** An entry of one of the lists of a difference. */
+/** An entry in any of the lists of a subtree diff. */
 export type Changed = { readonly path: ByteString } | { readonly znode: WantedZnode }
 export const pathOfChange = (change: Changed): ByteString => ('znode' in change ? change.znode.path : change.path)
 
 const parentOf = (path: ByteString): ByteString => path.slice(0, path.lastIndexOf('/')) || '/'
 
-/**
- * A znode above the subtree. `waiting`: the version of the temporary ACL that a restore gave it.
- */
+/** The state of an ancestor of the subtree. `waiting` is the version of a temporary ACL that a restore gave it. */
 export interface SeenAbove {
   readonly znode: WantedZnode
   readonly is: 'missing' | 'there' | { readonly waiting: number }
@@ -87,7 +85,7 @@ export class Comparison {
     this.#rule = rule
   }
 
-  /** Whether to read this path. */
+  /** True if the walk should read this path. */
   static wants(path: ByteString): boolean {
     return isRestorable(path)
   }
@@ -117,7 +115,7 @@ export class Comparison {
     if (this.#rule.how === 'merge' && (!isSet || !(isAcl || isTemporary(acl)))) this.#differing++
   }
 
-  /** `unreadable` comes from the walk. */
+  /** Returns the diff. `unreadable` lists the paths that the walk could not read. */
   result(unreadable: readonly ByteString[], above: readonly SeenAbove[]): Difference {
     const hidden = new Set(unreadable)
     const blocked = new Set([...hidden, ...this.#inTheWay])

@@ -24,7 +24,10 @@ import { bytesOf, NotInBackup, openDataFiles, readSubtree } from './read-subtree
 import { compare } from './restore.ts'
 import { mergeRuleOf } from './restore-subtree.ts'
 
-/** @throws DcosctlError USAGE, REFUSED; CHECK_FAILED if the backup is damaged */
+/**
+ * Returns the plan for `restore --only path:…`.
+ * @throws DcosctlError USAGE, REFUSED; CHECK_FAILED if the backup is damaged
+ */
 export async function planSubtree(world: World, backup: Manifest, options: RestoreOptions): Promise<DcosPlan> {
   const { only, into, how, accepted } = options
   if (only.what !== 'path') throw new TypeError(`asked to plan ${only.what}`)
@@ -48,7 +51,8 @@ export async function planSubtree(world: World, backup: Manifest, options: Resto
       `see what it holds:  dcosctl backup show ${backup.backup}`,
     )
   }
-  // From here on, connections avoid an odd member. Counts would miss one that has lost a change of data.
+  // Compare every znode, because counts would miss a lost data change. Later connections then avoid a member that
+  // disagrees.
   const [version, compared] = await Promise.all([oldestServer(world), compareMembersDeeply(world, masterNames(world))])
   const everything = mergeRuleOf({ ...unread, removesUpTo: hex((1n << 63n) - 1n) })
   const { difference, upTo } = await withPipe(world, pipe => compare(pipe, wanted, everything))
@@ -76,7 +80,7 @@ export async function planSubtree(world: World, backup: Manifest, options: Resto
 const formatDisagreementNote = (compared: MemberComparison): string =>
   `ZooKeeper's members disagree: ${formatDisagreement(compared)}. This plan compares with ${compared.hasMajority ? 'the majority' : 'one of them'}, and a restore by path does not make them agree.`
 
-/** The mistakes that people make, of those that apache/zookeeper PathUtils.validatePath refuses. */
+/** Rejects the common mistakes among those that apache/zookeeper PathUtils.validatePath refuses. */
 function wellFormed(flag: string, path: string): string {
   const trimmed = path.length > 1 ? path.replace(/\/$/, '') : path
   const names = trimmed.split('/').slice(1)
@@ -115,7 +119,7 @@ async function zookeeperIn(
   throw refused(`${backup.backup} contains no ZooKeeper data.`, 'look at another one:  dcosctl backup list')
 }
 
-/** Hex; null means the end of the backup. */
+/** Returns the zxid for `--at` in hex, or null for the end of the backup. */
 async function atOf(
   world: World,
   source: BackupSource,

@@ -13,12 +13,12 @@ import type { Wanted } from './wanted.ts'
 export interface Planned {
   readonly subtree: Subtree
   readonly wanted: Wanted
-  /** Describes the state of the backup. */
+  /** A description of which state the backup holds. */
   readonly of: string
   readonly difference: Difference
   readonly isDcos: boolean
   readonly hasCredentials: boolean
-  /** Of the oldest server. */
+  /** The ZooKeeper version of the oldest server. */
   readonly version: string | undefined
 }
 

@@ -18,7 +18,7 @@ import { type Wanted, WantedCollector } from './wanted.ts'
 
 interface Read {
   readonly wanted: Wanted
-  /** Describes the state that was read. */
+  /** A description of the state that was read. */
   readonly of: string
 }
 
@@ -29,7 +29,8 @@ export class NotInBackup extends Failed {
 export const bytesOf = (path: string): ByteString => Buffer.from(path, 'utf8').toString('latin1')
 
 /**
- * @throws NotInBackup; StoreError if the backup is damaged; Error if it was replaced since the plan
+ * Reads the znodes to restore.
+ * @throws NotInBackupError; StoreError if the backup is damaged; Error if it was replaced since the plan
  */
 export async function readSubtree(world: World, { source, at, path, into }: Subtree): Promise<Read> {
   const opened = await openSource(world, source)

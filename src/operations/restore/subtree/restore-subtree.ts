@@ -42,7 +42,10 @@ export const restoreSubtree: Does<'restore-subtree'> = {
   },
 }
 
-/** Each change checks that no other run has taken the lock since. @throws FencedOff */
+/**
+ * Returns the fence with which each write checks that no other run has taken the lock.
+ * @throws FencedOffError
+ */
 export async function fenceOf(pipe: BatchClient, token: number): Promise<Fence> {
   const body = await pipe.call(op.getData, 'get', to => to.string(paths.token).boolean(false))
   const seen = readCounter(body.buffer() ?? Buffer.alloc(0))

@@ -1,4 +1,4 @@
-// Compares and applies, and starts again if somebody else writes there.
+// Compares a subtree and applies the diff, starting over if another client writes there.
 import { because, Failed } from '../../../base/errors.ts'
 import type { BatchClient } from '../../../clients/zookeeper/batch/client.ts'
 import { op, readAcl } from '../../../clients/zookeeper/batch/protocol.ts'
@@ -16,7 +16,7 @@ export interface SubtreeComparison {
   readonly upTo: bigint
 }
 
-/** Changes nothing. */
+/** Compares the wanted znodes with ZooKeeper, without changing anything. */
 export async function compare(pipe: BatchClient, wanted: Wanted, rule: MergeRule): Promise<SubtreeComparison> {
   await pipe.sync()
   const above = await Promise.all(wanted.above.map(async znode => lookAbove(pipe, znode)))
@@ -28,7 +28,7 @@ export async function compare(pipe: BatchClient, wanted: Wanted, rule: MergeRule
   return { difference: comparison.result(unreadable, above), upTo: bounds.last }
 }
 
-/** It only has to exist. If an interrupted restore made it, it may still need its ACL. */
+/** An ancestor only has to exist. If an interrupted restore created it, it may still need its real ACL. */
 async function lookAbove(pipe: BatchClient, znode: WantedZnode): Promise<SeenAbove> {
   const { path } = znode
   try {
@@ -49,10 +49,13 @@ export class TooManyConflicts extends Failed {
 
 const triesAtMost = 5
 
-/** How many changes were made, over all tries. */
+/** The number of changes of each kind that a restore made. */
 export type Restored = Readonly<Record<'created' | 'set' | 'acls' | 'removed' | 'counted', number>>
 
-/** @throws TooManyConflicts after several tries; FencedOff; ConnectionLost; ZooKeeperError */
+/**
+ * Makes ZooKeeper match the wanted subtree, retrying after conflicts.
+ * @throws TooManyConflictsError after several attempts; FencedOffError; ConnectionLost; ZooKeeperError
+ */
 export async function restore(
   pipe: BatchClient,
   wanted: Wanted,

@@ -12,25 +12,25 @@ export interface WantedZnode {
   readonly data: Buffer | null
   readonly acl: readonly Acl[]
   readonly kind: 'persistent' | 'container'
-  /** Children ever created, which is the next sequential child's number. */
+  /** The number of children ever created, which is also the next sequential child's number. */
   readonly created: number
 }
 
 export interface Wanted {
-  /** After `--into` was applied, like all paths here. */
+  /** The subtree's root. Like all paths here, it has `--into` applied. */
   readonly top: ByteString
   readonly znodes: ReadonlyMap<ByteString, WantedZnode>
-  /** Znodes above `top`, from the root's child on. Missing ones are created. */
+  /** The ancestors of `top`, starting below the root. Missing ones are created. */
   readonly above: readonly WantedZnode[]
-  /** Ephemeral in the backup: never created, and never removed if they exist. */
+  /** Paths that are ephemeral in the backup. They are never created, and never removed if they exist. */
   readonly ephemerals: ReadonlySet<ByteString>
-  /** TTL znodes, which become persistent. */
+  /** The number of TTL znodes, which are restored as persistent ones. */
   readonly ttls: number
-  /** Members of replicated logs, which are never created. */
+  /** The number of membership znodes of Mesos' replicated logs, which are never restored. */
   readonly members: number
 }
 
-/** Takes znodes at and below `from`, and moves them to `to`. */
+/** Collects the znodes at and below `from`, and rebases their paths onto `to`. */
 export class WantedCollector {
   readonly #from: ByteString
   readonly #to: ByteString
@@ -45,12 +45,12 @@ export class WantedCollector {
     this.#to = to
   }
 
-  /** Whether this path matters, so that others need not be read. */
+  /** True if the path is in the subtree or an ancestor of it. Other paths need not be read. */
   wants(path: ByteString): boolean {
     return isAtOrBelow(path, this.#from) || isAtOrBelow(this.#from, path)
   }
 
-  /** Keeps the data itself, so pass a copy if it is a view. */
+  /** Adds a znode. Its data buffer is kept without copying, so pass a copy if it is a view. */
   add({ path, data, acl, lifetime, created }: BackedUpZnode): void {
     const kind = lifetime === 'container' ? 'container' : 'persistent'
     if (!isAtOrBelow(path, this.#from)) {
@@ -92,7 +92,7 @@ const emptyAt = (path: ByteString): WantedZnode => ({
   created: 0,
 })
 
-/** `/a/b/c` has `/a` and `/a/b`; the root always exists. */
+/** Returns `/a` and `/a/b` for `/a/b/c`. The root is left out because it always exists. */
 function ancestorsOf(path: ByteString): readonly ByteString[] {
   const names = path.split('/').slice(1, -1)
   return names.map((_, at) => `/${names.slice(0, at + 1).join('/')}`)

@@ -1,9 +1,9 @@
-// A restore that 0.1.0 began: it kept root's files beside the data, in a folder of root's own.
-// They mean the same today, so a master takes them over once, and goes on from there.
+// Continues a restore that dcosctl 0.1.0 began. That version kept its state files in a root-owned folder next to the
+// data. They mean the same today, so each master migrates them once.
 
 /**
- * For scripts with the arguments of a swap. The parent of `$beside` belongs to the service's user, who could put
- * another folder there: what counts is the folder that we are in, and who owns that.
+ * Shell functions for scripts that take a swap's arguments. The service's user owns the parent of `$beside` and could
+ * replace that folder, so they enter it first, then check its real path and owner.
  */
 export const firstRelease = `
 enterFirst() {

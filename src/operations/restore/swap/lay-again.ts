@@ -1,4 +1,4 @@
-// Before anything is stopped for it, the image must still be complete on every master.
+// Makes sure that the staged image is still complete on every master before any service is stopped.
 
 import type { Does } from '../../../cluster/context/does.ts'
 import type { World } from '../../../cluster/context/world.ts'
@@ -11,7 +11,7 @@ import { layZookeeperImage } from '../zookeeper/lay-zookeeper-image.ts'
 
 type Lay = ActionOf<'lay-zookeeper-image' | 'lay-empty-zookeeper' | 'lay-log-image'>
 
-/** A run may be resumed days after it copied the image. */
+/** Copies an image again if it is no longer complete. A run may be resumed days after it staged the image. */
 export async function layAgain(world: World, context: StepContext): Promise<void> {
   const complete = async <D extends Lay['do']>(action: ActionOf<D>, does: Does<D>) => {
     if ((await does.look(action, world, context)) === 'in-place') return

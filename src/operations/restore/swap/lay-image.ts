@@ -1,4 +1,4 @@
-// Puts new data beside the old on each master.
+// Stages the new data next to the old data on each master.
 
 import { sendPieces } from '../../../cluster/context/send-pieces.ts'
 import type { World } from '../../../cluster/context/world.ts'
@@ -9,7 +9,7 @@ import { onEachMaster, runOnMaster, statesOf } from './masters.ts'
 import { swapFolderOf, swapTargetOn } from './places.ts'
 import { laidScript, makeRoomScript } from './scripts.ts'
 
-/** `path` is relative to `new/`. */
+/** One file of the image to stage. `path` is relative to `new/`. */
 export interface ImageFile {
   readonly path: string
   readonly bytes: AsyncIterable<Uint8Array>
@@ -19,12 +19,12 @@ export interface Laying {
   readonly what: ReplacedData
   readonly masters: readonly NodeName[]
   readonly room: number
-  /** Names the source of the image. One word. */
+  /** Identifies the source of the image. It must be a single word. */
   readonly image: string
   readonly epoch: bigint | undefined
 }
 
-/** In place if every master has the same complete image. */
+/** Returns `in-place` if every master has the same complete image. */
 export async function lookAtImage(
   world: World,
   { what, masters, image }: Pick<Laying, 'what' | 'masters' | 'image'>,
@@ -37,7 +37,7 @@ export async function lookAtImage(
     : 'absent'
 }
 
-/** Returns the number of bytes that each master got. */
+/** Copies the files to all masters and verifies them. Returns the number of bytes that each master received. */
 export async function layImage(
   world: World,
   { what, masters, room, image, epoch }: Laying,

@@ -1,4 +1,4 @@
-// Runs the scripts of a swap on the masters.
+// Runs the scripts of a data swap on the masters.
 
 import { because, Failed } from '../../../base/errors.ts'
 import { endOfOutput, Fenced, ScriptFailed } from '../../../clients/ssh/errors.ts'
@@ -11,21 +11,21 @@ import type { NodeName } from '../../../plan/types.ts'
 import { stateFolderOf, swapFolderOf, swapTargetOn } from './places.ts'
 import { fencedMessage, settledStateScript, settleScript, stateScript } from './scripts.ts'
 
-/** systemd kills a service after 90 s, and another script may have to end first. */
+/** Long enough for another script to finish first, and for systemd to kill a service after 90 s. */
 const timeoutMs = 310_000
 
 export interface SwapState {
-  /** Empty without a complete image. */
+  /** The description of the staged image; empty if there is no complete one. */
   readonly laid: string
   readonly mark: boolean
-  /** Whether it has prepared for the mark since the last swap. */
+  /** True if this master has been prepared to commit since the last swap. */
   readonly ready: boolean
-  /** Whether the unit checks its data before it starts. */
+  /** True if the guard is installed that checks the data before the unit starts. */
   readonly guard: boolean
   readonly active: boolean
 }
 
-/** The first arguments of every script of a swap. */
+/** Returns the arguments that every swap script takes first. */
 async function targetArgs(world: World, node: NodeName, what: ReplacedData, run: string): Promise<readonly string[]> {
   const target = await swapTargetOn(world, node, what)
   const { root, unit, port, waits, folders, owner = '' } = target
@@ -68,7 +68,10 @@ export async function runOnMaster(
   throw new ScriptFailed(node, exit, stderr, 'restoring its data', failedProgram)
 }
 
-/** Tries all masters, even if one fails. @throws Error naming each failure */
+/**
+ * Runs `work` on all masters, even if one fails.
+ * @throws Error naming each failure
+ */
 export async function onEachMaster(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
@@ -77,7 +80,7 @@ export async function onEachMaster(
   if (failed.length > 0) throw new Failed(failed.join('; '))
 }
 
-/** Empty if nothing failed. */
+/** Runs `work` on all masters, and returns a message for each one that failed. */
 export async function failuresOn(
   masters: readonly NodeName[],
   work: (node: NodeName) => Promise<unknown>,
@@ -86,7 +89,7 @@ export async function failuresOn(
   return ended.flatMap((one, at) => (one.status === 'rejected' ? [`${masters[at]}: ${because(one.reason)}`] : []))
 }
 
-/** Changes nothing. */
+/** Reads one master's swap state without changing anything. */
 async function stateOf(world: World, node: NodeName, what: ReplacedData, run: string): Promise<SwapState> {
   const host = await world.hosts.host(node)
   const args = await targetArgs(world, node, what, run)
@@ -94,9 +97,9 @@ async function stateOf(world: World, node: NodeName, what: ReplacedData, run: st
 }
 
 /**
- * Waits for earlier scripts to end, and locks out earlier runs: the answer stays true until we
- * change it.
- * @throws NodeError also if a script does not end in time
+ * Reads the swap state after earlier scripts have ended, and locks out earlier runs, so it stays valid until we change
+ * it.
+ * @throws NodeError, also if a script does not end in time
  */
 export const settledStateOf = async (
   world: World,

@@ -3,9 +3,9 @@
 // goes from `new/NAME` into place, and the old data to `old/NAME`, which we never delete.
 
 /**
- * `sh -c MOVES dcosctl VERB ROOT FOLDER PLACES [MORE]`; each line of PLACES is `AT NAME [ROOT]`.
- * A place with a root of its own, such as on another disk, has a folder of the same name there.
- * Interrupted renames can be completed in both directions.
+ * Run it as `sh -c MOVES dcosctl VERB ROOT FOLDER PLACES [MORE]`; each line of PLACES is `AT NAME [ROOT]`. A place with
+ * its own root, such as on another disk, has a folder of the same name there. Interrupted renames can be completed in
+ * both directions.
  */
 export const moves = `
 set -eu
@@ -81,7 +81,10 @@ complete() {
 }
 "$verb"`
 
-/** `$1` and `$2`: the `version-2` with the snapshots, and that with the logs. Prints the highest epoch in their files; 0 if there are none. */
+/**
+ * Prints the highest epoch in ZooKeeper's files, or 0 if there are none. `$1` and `$2` are the `version-2` folders of
+ * the snapshots and the logs.
+ */
 export const epochScript = `
 set -eu
 LC_ALL=C

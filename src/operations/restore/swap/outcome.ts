@@ -1,4 +1,4 @@
-// Says after a restore which data is in use, and where the old data is.
+// Explains after a restore which data is in use, and where the old data is.
 
 import { basename } from 'node:path/posix'
 import type { RunState } from '../../../engine/state.ts'
@@ -6,7 +6,7 @@ import type { ReplacedData } from '../../../plan/actions.ts'
 import type { During } from '../../../plan/types.ts'
 import { isNewData, isOldData, swapFolderOf, swapTargetOf } from './places.ts'
 
-/** Undefined if the run swaps no data. */
+/** Returns the explanation, or undefined if the run swaps no data. */
 export function sayDataInPlace(state: RunState): string | undefined {
   const { plan, durings, run } = state
   const during = plan.stages.flatMap(({ parts }) => parts).find(part => part.kind === 'during')
@@ -46,8 +46,8 @@ export function sayDataInPlace(state: RunState): string | undefined {
 }
 
 /**
- * The services' start decides: an interrupted run may have switched to the new data although its
- * swap step never finished.
+ * Trusts the start step's result first: an interrupted run may have switched to the new data although its swap step
+ * never finished.
  */
 function isRestored({ steps }: RunState, { close }: During<{ do: string }, { ask: string }>, swap: string): boolean {
   const started = steps.get(close.id)

@@ -11,14 +11,14 @@ import type { ZookeeperServer } from '../../../plan/facts/zookeeper-server.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
 export interface SwapTarget extends ServiceData {
-  /** Nobody may listen here while the unit is stopped. */
+  /** The service's port. Nothing may listen on it while the unit is stopped. */
   readonly port: number
-  /** Folders below the root or a root of their own, and their names in `new/` and `old/`. */
+  /** The folders to swap: each one's path below the root (or its own root), and its name in `new/` and `old/`. */
   readonly folders: readonly { readonly at: string; readonly name: string; readonly root?: string }[]
   /**
-   * Whether a prepared master must wait for you if it can't know which data the others use. Old and
-   * new replicated logs must never mix. In ZooKeeper the new data wins, because it has the highest
-   * epoch (apache/zookeeper FastLeaderElection, totalOrderPredicate).
+   * True if a prepared master must wait for the operator when it can't know which data the others use. Old and new
+   * replicated logs must never mix. In ZooKeeper the new data wins, because it has the highest epoch (apache/zookeeper
+   * FastLeaderElection, totalOrderPredicate).
    */
   readonly waits: boolean
 }
@@ -49,25 +49,25 @@ const all: { readonly [R in ReplacedData]: SwapTarget } = {
 
 export const swapTargetOf = (what: ReplacedData): SwapTarget => all[what]
 
-/** Where it is on that master. */
+/** Returns the swap target with the actual paths on that master. */
 export const swapTargetOn = async (world: World, node: NodeName, what: ReplacedData): Promise<SwapTarget> =>
   what === 'zookeeper'
     ? zookeeperTarget(zookeeperOn(world, node))
     : { ...all[what], ...(await mesosDataOn(world, node)) }
 
-/** Its unit on that node. For people, those of several nodes. */
+/** Returns the service's unit on a node. With several nodes, different names are joined with "or" for messages. */
 export const unitOn = (world: World, what: ReplacedData, ...nodes: readonly NodeName[]): string =>
   [...new Set(nodes.map(node => (what === 'zookeeper' ? zookeeperOn(world, node) : all[what]).unit))].join(' or ')
 
-/** Root's own files about the swap. */
+/** Returns the root-owned folder that holds the swap's state files. */
 export const stateFolderOf = (what: ReplacedData, run: string): string =>
   `${nodeBase}/${escapeName(run)}/restore-${what}`
 
-/** On the file system of the data, and owned by its user. */
+/** Returns the folder for the new and old data. It is on the data's file system, and owned by the service's user. */
 export const swapFolderOf = (what: ReplacedData, run: string, { root } = all[what]): string =>
   `${root}/.dcosctl-restore-${escapeName(run)}`
 
-/** The journal keeps these endings, which say which data the service runs with. */
+/** These suffixes are stored in the journal, and record which data the service runs with. */
 const evidence = { new: 'with the new data', old: 'with the old data' } as const
 export const startedWith = (unit: string, masters: readonly string[], data: keyof typeof evidence): string =>
   `${unit} runs on ${masters.join(', ')}, ${evidence[data]}`

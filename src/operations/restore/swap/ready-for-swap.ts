@@ -8,7 +8,7 @@ import { objectToRunningSteps } from '../../../cluster/discovery/running-steps.t
 import type { Ask } from '../../../cluster/gates/checker.ts'
 import { swapTargetOn } from './places.ts'
 
-/** `$1` the root, `$2` the unit. */
+/** Prints the free KiB in the data root `$1`, after checking that it and the unit `$2` exist. */
 const script = `
 set -eu
 [ -d "$1" ] || { echo "it has no $1" >&2; exit 4; }

@@ -15,7 +15,7 @@ import type { Verdict } from '../../../plan/types.ts'
 type RestoredDataServes = Extract<Check, { ask: 'restored-data-serves' }>
 
 /**
- * `$1` base, `$2` image, `$3` what was replaced. Prints the epoch of the image that was swapped in.
+ * Prints the epoch of the image that was swapped in. `$1` is the base folder, `$2` the image, `$3` the kind of data.
  */
 const script = `
 for folder in "$1"/*/restore-"$3"; do
@@ -50,7 +50,8 @@ async function epochOn(world: World, node: string, what: ReplacedData, image: st
 }
 
 /**
- * The cluster may have deleted some since. A znode that was created again is from another state.
+ * Compares sampled znodes with the backup. Some may have been deleted since, but a different czxid means different
+ * data.
  */
 async function compareSample({ sample, masters }: RestoredDataServes, world: World): Promise<Verdict> {
   const session = await openSession(await sessionOptions(world))
@@ -62,7 +63,7 @@ async function compareSample({ sample, masters }: RestoredDataServes, world: Wor
           return stat.czxid === BigInt(czxid) ? 'same' : 'another'
         } catch (error) {
           if (error instanceof NoNode) return 'gone'
-          if (error instanceof NoAuth) return 'same' // It exists, and we can't see more.
+          if (error instanceof NoAuth) return 'same' // The znode exists, but we may not read it.
           throw error
         }
       }),

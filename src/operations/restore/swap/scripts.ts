@@ -1,10 +1,10 @@
-// Scripts of a swap, run by root on a master.
-// They need only EL7, and can be repeated after any interruption. Root's folder contains:
-//   laid      the image is complete; has its digest, epoch and source
-//   prepared  uptime (s) at which this master began to wait for its mark
-//   ready     it was prepared once; without it on a master, no master has a mark
-//   mark      the new data counts; until then, starting the unit puts the old data back
-//   settle    what systemd runs before the unit
+// The scripts of a data swap, run as root on a master. They need only EL7's tools, and can be repeated after any
+// interruption. The state folder contains these files:
+// - laid: the staged image is complete; has its digest, epoch and source
+// - prepared: the uptime (s) at which this master began to wait for its mark
+// - ready: this master was prepared once; while any master lacks it, none has a mark
+// - mark: commits the new data; until then, starting the unit puts the old data back
+// - settle: the script that systemd runs before the unit
 import { switchUserFunctions } from '../../../clients/ssh/other-user.ts'
 import { quote } from '../../../clients/ssh/quote.ts'
 import { nodeBase } from '../../../clients/ssh/step-name.ts'
@@ -12,8 +12,8 @@ import { firstRelease } from './first-release.ts'
 import { epochScript, moves } from './moves.ts'
 
 /**
- * `$1` root, `$2` folder beside the data, `$3` root's folder, `$4` unit, `$5` port, `$6` whether it
- * waits, `$7` lines of `AT NAME [ROOT]`, `$8` its owner if the unit does not say. The next argument becomes `$1`.
+ * Reads the common arguments and shifts them away: `$1` data root, `$2` folder next to the data, `$3` state folder,
+ * `$4` unit, `$5` port, `$6` whether it waits, `$7` lines of `AT NAME [ROOT]`, `$8` the owner if the unit names none.
  */
 const places = `${switchUserFunctions}
 set -eu
@@ -37,7 +37,10 @@ lockData() { exec 8>"$folder/lock"; flock -w 60 8 || fail "another dcosctl has b
 unlockData() { exec 8>&-; }
 `
 
-/** Runs before the unit whenever it starts: by a timer, at boot, or by hand. */
+/**
+ * Puts either all old or all new data in place. It runs before every start of the unit: by a timer, at boot, or by
+ * hand.
+ */
 export const settleScript = `${places}
 [ -f "$folder/laid" ] || exit 0
 lockData
@@ -50,13 +53,12 @@ else
 fi
 sync`
 
-/** What the scripts print if a later run has taken over. */
+/** The message that the scripts print if a later run has taken over. */
 export const fencedMessage = 'this master obeys run'
 
 /**
- * One script at a time, and none of an earlier run: its token is lower than the one that this
- * master knows.
- * `$1` token, `$2` run, `$3` what systemd runs before the unit; the next argument becomes `$1`.
+ * Allows one script at a time, and refuses earlier runs, whose token is lower than the one this master knows. It reads
+ * and shifts `$1` token, `$2` run, and `$3` the script that systemd runs before the unit.
  */
 const alone = `
 token=$1 run=$2 settle=$3
@@ -94,13 +96,16 @@ there ready ready
 there guard "/etc/systemd/system/$unit.d/dcosctl-restore.conf"
 echo "active=$(systemctl show -p ActiveState "$unit" | cut -d= -f2)"`
 
-/** Changes nothing. */
+/** Prints the swap's state without changing anything. */
 export const stateScript = `${places}${firstRelease}${state}`
 
-/** Waits until earlier scripts have ended, and refuses earlier runs from then on. */
+/** Prints the swap's state after earlier scripts have ended, and refuses earlier runs from then on. */
 export const settledStateScript = script(state)
 
-/** `$1` KiB needed. Removes the image of an earlier try, but never data that was swapped out. */
+/**
+ * Creates an empty staging folder; `$1` is the free KiB needed. Removes an earlier attempt's image, but never data that
+ * was swapped out.
+ */
 export const makeRoomScript = script(`
 [ ! -f "$folder/mark" ] || fail "$folder has the mark of a swap that was done"
 move hasNoOld || fail "$beside/old holds data that was swapped out"
@@ -109,13 +114,15 @@ rm -f "$folder/laid"
 sync
 move makeRoom "$1"`)
 
-/** `$1` the input of `sha256sum -c`, `$2` the text of `laid`. */
+/**
+ * Verifies the staged image and records it as complete. `$1` is the input of `sha256sum -c`, `$2` the text of `laid`.
+ */
 export const laidScript = script(`
 move complete "$1"
 sync
 keep "$folder/laid" "$2"`)
 
-/** From now on the unit settles its data before it starts. */
+/** Stops the unit, after installing the guard that settles its data before each start. */
 export const stopScript = script(`
 [ -f "$folder/laid" ] || fail "$beside holds no whole image"
 [ ! -f "$folder/mark" ] || exit 0
@@ -138,7 +145,9 @@ systemctl daemon-reload
 stopUnit
 isStopped || fail "$unit was stopped, and somebody still listens on port $port"`)
 
-/** `$1`: the image's epoch, which must be higher than that of every file; or `none`. */
+/**
+ * Moves the new data into place. `$1` is the image's epoch, which must be higher than that of every file, or `none`.
+ */
 export const swapScript = script(`
 [ ! -f "$folder/mark" ] || exit 0
 lockData
@@ -150,7 +159,7 @@ fi
 move goForward
 sync`)
 
-/** From now on this master waits for its mark, but only for a limited time. */
+/** Prepares this master to commit. It then waits for its mark, but only for a limited time. */
 export const prepareScript = script(`
 [ ! -f "$folder/mark" ] || exit 0
 lockData
@@ -159,7 +168,7 @@ move areForward || fail "the new data is not in place"
 keep "$folder/ready" "$run"
 keep "$folder/prepared" "$(uptime)"`)
 
-/** `$1`: seconds that it may have waited. Starts the new data at once. */
+/** Writes the mark and starts the unit on the new data. `$1` is the most seconds allowed since it was prepared. */
 export const markScript = script(`
 if [ ! -f "$folder/mark" ]; then
   lockData
@@ -175,8 +184,8 @@ fi
 systemctl start --no-block "$unit"`)
 
 /**
- * If another master already had the new data, this one may have copied it from there, with newer
- * writes. Its epoch shows that; then the image must not replace it.
+ * Detects that this master has already synced the new data, with newer writes, from another master. Its epoch shows
+ * that; the image must then not replace it.
  */
 const joining = `
 hasJoined() {
@@ -188,7 +197,7 @@ hasJoined() {
 }
 `
 
-/** `$1`: new or old. Starts the unit on that data and removes the check before its start. */
+/** Starts the unit on the data named by `$1` (`new` or `old`), and removes the guard. */
 export const finishScript = script(`${joining}
 want=$1
 if [ -f "$folder/laid" ]; then

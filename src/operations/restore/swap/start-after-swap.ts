@@ -31,9 +31,9 @@ export const startAfterSwap: Does<'start-after-swap'> = {
 }
 
 /**
- * If one master has its mark, the new data counts.
- * @throws Error if a master that may have a mark does not answer, and no other has one. Timers
- * start ZooKeeper all the same; prepared Mesos masters wait.
+ * Chooses the new data if any master has its commit mark.
+ * @throws Error if a master that may have a mark doesn't answer, and no other has one. Timers then start ZooKeeper
+ * anyway; prepared Mesos masters wait.
  */
 async function decide(
   { what, masters }: ActionOf<'start-after-swap'>,
@@ -45,9 +45,9 @@ async function decide(
   const states = asked.flatMap(one => (one.status === 'fulfilled' ? [one.value] : []))
   if (states.some(({ mark }) => mark)) return 'new'
   const silent = asked.flatMap((one, at) => (one.status === 'rejected' ? [says(masters[at] ?? '', one.reason)] : []))
-  // Two open steps: this one and the swap. Without a swap, no master has a mark.
+  // If the swap has begun, two steps are open: it and this one. Without a swap, no master has a mark.
   const swapBegun = mustEndFirst.length > 1
-  // Marks follow once every master is ready, so one that isn't shows that there are none.
+  // Marks are only written once every master is ready, so one that isn't proves that there are none.
   if (silent.length === 0 || !swapBegun || states.some(({ ready }) => !ready)) return 'old'
   throw new Failed(
     `it is not known which data is the right one: ${silent.join('; ')}, and no other master has the mark`,

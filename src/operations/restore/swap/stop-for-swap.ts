@@ -11,7 +11,7 @@ import { unitOn } from './places.ts'
 import { stopScript } from './scripts.ts'
 
 export const stopForSwap: Does<'stop-for-swap'> = {
-  /** Once every master has its mark, nothing is stopped any more. */
+  /** Once every master has its commit mark, there is nothing left to stop. */
   async look({ what, masters }, world, { run }) {
     const states = await statesOf(world, masters, what, run)
     return states.every(({ mark }) => mark) ? 'in-place' : 'absent'
@@ -27,10 +27,10 @@ export const stopForSwap: Does<'stop-for-swap'> = {
   },
 }
 
-/** One timer per node and run, whichever step arms it. */
+/** There is one timer per node and run, whichever step arms it. */
 export const timerName = (unit: string, run: string) => ({ run, part: `start-${unit}` })
 
-/** Restarts the countdown. The unit itself checks its data before it starts. */
+/** Starts or resets the timer that starts the unit again. The unit checks its own data before it starts. */
 export async function armTimer(
   world: World,
   node: NodeName,

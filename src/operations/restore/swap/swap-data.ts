@@ -1,6 +1,5 @@
-// Swaps the data on all masters or on none.
-// All are swapped and prepared first, then all get their mark. Before the first mark each master
-// puts its old data back by itself; after it, only the new data is right.
+// Swaps the data on all masters or on none, in two phases: all are swapped and prepared, then all get their commit
+// mark. Before the first mark, each master puts its old data back by itself; after it, only the new data is valid.
 
 import { Failed } from '../../../base/errors.ts'
 import type { Does } from '../../../cluster/context/does.ts'
@@ -13,12 +12,10 @@ import { unitOn } from './places.ts'
 import { markScript, prepareScript, swapScript } from './scripts.ts'
 import { armTimer } from './stop-for-swap.ts'
 
-/**
- * Once one master has its mark, the others must get theirs. If that fails so often, the run pauses.
- */
+/** Once one master has its commit mark, the others must get theirs. After this many failures the run pauses. */
 const tries = 3
 
-/** Seconds between preparing a master and its mark. Its timer fires later. */
+/** The longest time between preparing a master and its commit mark. Its restart timer fires later. */
 const maxPreparedSeconds = 30
 
 export const swapData: Does<'swap-data'> = {
@@ -39,7 +36,7 @@ export const swapData: Does<'swap-data'> = {
         if (unmarked.length === masters.length || left === 1) throw error
         continue
       }
-      context.signal.throwIfAborted() // The last chance to go back.
+      context.signal.throwIfAborted() // This is the last chance to abort before committing.
       const failed = await failuresOn(unmarked, node =>
         runOnMaster(world, node, what, context, markScript, String(preparedFor(action))),
       )

@@ -7,13 +7,13 @@ import { disagree, formatDisagreement, sortByTrust } from '../../../plan/facts/m
 import type { UnreadMembers } from './preview.ts'
 
 export interface CurrentTrees {
-  /** One for each group of members with the same data. */
+  /** One tree for each group of members with the same data. */
   readonly trees: readonly TreeGroup[]
   readonly disagreement: string | undefined
   readonly unread: UnreadMembers | undefined
 }
 
-/** Reads every member: the one that we would pick may be the one that has lost data. */
+/** Reads the trees of all members, because any single one may be the one that has lost data. */
 export async function readCurrentTrees(world: World): Promise<CurrentTrees> {
   const names = masterNames(world)
   const compared = await compareMembersDeeply(world, names)
@@ -21,7 +21,7 @@ export async function readCurrentTrees(world: World): Promise<CurrentTrees> {
     compared.serving.map(({ name }) => name),
     compared,
   )
-  // The files of one member may fit into memory where those of all do not.
+  // Fall back to one member: its files may fit into memory when those of all members don't.
   const triesOne = compared.ofFiles.trees.length === 0 && best !== undefined && others.length > 0
   const { trees } = triesOne ? await compareTrees(world, [best]) : compared.ofFiles
   const members = names.filter(name => !trees.some(({ members }) => members.includes(name)))

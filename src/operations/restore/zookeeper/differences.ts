@@ -3,7 +3,7 @@
 import { diffStates } from '../../../formats/zookeeper/diff-states.ts'
 import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
 
-/** All are counted, the first few named. */
+/** A number of paths, with the first few as examples. */
 export interface CountedPaths {
   count: number
   readonly first: string[]
@@ -13,7 +13,7 @@ export interface Differences {
   readonly created: CountedPaths
   readonly set: CountedPaths
   readonly deleted: CountedPaths
-  /** By Marathon's records (mesosphere/marathon InstanceRepository). */
+  /** Marathon instances that exist only now or only in the backup (mesosphere/marathon InstanceRepository). */
   readonly instances: { readonly onlyNow: CountedPaths; readonly onlyThen: CountedPaths }
 }
 
@@ -35,7 +35,7 @@ export async function differencesTo(backup: DataTree, current: DataTree): Promis
     deleted: named(),
     instances: { onlyNow: named(), onlyThen: named() },
   }
-  // The second one is read in fewer passes, and the backup may be far away.
+  // Pass the backup second: that argument is read in fewer passes, and the store may be remote.
   for await (const { path, change, before, after } of diffStates(current, backup, isRestored)) {
     const [isNow, isThen] = [before?.isEphemeral === false, after?.isEphemeral === false]
     if (isNow && isThen) {

@@ -1,4 +1,4 @@
-// An ensemble as the target of a restore: the one of the backup, or a new one.
+// The ensemble-specific parts of a full ZooKeeper restore, into the backup's ensemble or a new one.
 import { restoreEnsemble } from '../../../../runbooks/restore-ensemble.ts'
 import { refused } from '../../../base/errors.ts'
 import type { World } from '../../../cluster/context/world.ts'
@@ -15,7 +15,10 @@ import { hasContainers } from '../subtree/changes.ts'
 import { sayStandInUnit } from './members-ready.ts'
 import type { RestoreTarget } from './target.ts'
 
-/** @throws DcosctlError REFUSED if a member is another machine, or could not load the data; NodeError */
+/**
+ * Returns the restore target for a standalone ensemble.
+ * @throws DcosctlError REFUSED if a member is another machine, or could not load the data; NodeError
+ */
 export async function intoEnsemble(
   world: World,
   backup: Manifest,
@@ -33,7 +36,7 @@ export async function intoEnsemble(
     )
   const isSame = !isOfOtherMembers(backup, world.file)
   const config = configZnode(hosts)
-  // 3.4 would delete containers, so other servers get none unless they say their version.
+  // ZooKeeper 3.4 would delete containers, so a different ensemble only gets them if its version is known.
   const version = await oldestServer(world)
   const keepsContainers = version === undefined ? isSame : hasContainers(version)
   const withoutUnit = members.filter(({ unit }) => unit === undefined).map(({ name }) => name)
@@ -50,7 +53,10 @@ export async function intoEnsemble(
   }
 }
 
-/** apache/zookeeper QuorumMaj.toString. The version is the ending of the dynamic file's name. */
+/**
+ * Builds the config znode's lines as apache/zookeeper QuorumMaj.toString does. The version is the dynamic config file's
+ * suffix.
+ */
 function configZnode(hosts: readonly MemberHost[]): readonly string[] {
   const named = hosts.flatMap(({ servers }) => servers.filter(({ host }) => !isEveryAddress(host)))
   const lines = new Map(named.toSorted((a, b) => a.id - b.id).map(({ id, written }) => [id, written]))
@@ -62,6 +68,9 @@ const hasTtl = ({ settings, process }: MemberHost): boolean =>
   (settings.get('extendedTypesEnabled') ?? (process && javaProperty(process, 'zookeeper.extendedTypesEnabled'))) ===
   'true'
 
-/** apache/zookeeper BinaryInputArchive.checkLength. Only the process shows the limit. */
+/**
+ * Returns the largest znode that a server can load (apache/zookeeper BinaryInputArchive.checkLength). Only a running
+ * process shows the limit.
+ */
 const largestLoadable = ({ process }: MemberHost): number =>
   process ? (Number(javaProperty(process, 'jute.maxbuffer')) || 0xfffff) + 1024 : Number.POSITIVE_INFINITY

@@ -1,4 +1,4 @@
-// Prepares an empty data folder beside that of one ZooKeeper server.
+// Stages an empty data folder next to the data of one ZooKeeper server.
 
 import type { Does } from '../../../cluster/context/does.ts'
 import type { ActionOf } from '../../../plan/actions.ts'

@@ -1,4 +1,4 @@
-// Makes ZooKeeper data from a backup, and puts it beside the data of every master.
+// Builds ZooKeeper's data files from a backup, and stages them next to the data of every master.
 
 import { openSource } from '../../../backup/read/open-source.ts'
 import { Failed } from '../../../base/errors.ts'
@@ -19,7 +19,7 @@ import { type ImageFile, layImage, lookAtImage } from '../swap/lay-image.ts'
 import { epochScript } from '../swap/moves.ts'
 import { ownZnodes } from './own-znodes.ts'
 
-/** Elections that may still happen before the new data is in place. */
+/** A margin for leader elections that may still happen before the new data is in place. */
 const spareEpochs = 256n
 /** A zxid is a signed 64-bit number; its upper half is the epoch. */
 const highestEpoch = 2n ** 31n - spareEpochs
@@ -40,7 +40,7 @@ export const layZookeeperImage: Does<'lay-zookeeper-image'> = {
 const named = ({ masters, source, at }: ActionOf<'lay-zookeeper-image'>) =>
   ({ what: 'zookeeper', masters, image: `${source.sha256}@${at}` }) as const
 
-/** The highest epoch in a master's files. Clients refuse to go back behind it. */
+/** Returns the highest epoch in a master's files. Clients refuse a server with a lower one. */
 async function epochOn(world: World, node: NodeName): Promise<bigint> {
   const host = await world.hosts.host(node)
   const server = zookeeperOn(world, node)
@@ -75,7 +75,8 @@ async function* imageFiles(
   }
   const options = { epoch, own, now: Date.now(), marks, ...(config && { config: Buffer.from(config.join('\n')) }) }
   yield { path: `snapshot/${imageName(epoch)}`, bytes: encodeImage(inspected.state, options) }
-  // apache/zookeeper QuorumPeer: a server whose newest zxid is of a later epoch does not start.
+  // Write the epoch files too: a server whose newest zxid has a later epoch doesn't start (apache/zookeeper
+  // QuorumPeer).
   for (const name of ['acceptedEpoch', 'currentEpoch'])
     yield { path: `snapshot/${name}`, bytes: once(Buffer.from(String(epoch))) }
 }

@@ -28,7 +28,7 @@ export const membersReady: Ask<'members-ready'> = async ({ members, room }, worl
 async function obstacleOn(world: World, node: NodeName, room: number): Promise<string | undefined> {
   const member = memberNamed(world, node)
   const { unit, start, dataDir, runAs, clientPort } = member
-  // The unit would end with the script, and take the server with it.
+  // If the start script daemonizes, the unit ends with it and kills the server.
   if (unit === undefined && /zkServer\.sh\b.* (re)?start( |$)| -daemon\b/.test(start ?? ''))
     return 'its `start` in the cluster file must stay in the foreground: use start-foreground, and no -daemon'
   const host = await world.hosts.host(node)
@@ -58,7 +58,7 @@ export const sayStandInUnit = (members: readonly NodeName[]): string =>
   `ZooKeeper on ${members.join(', ')} has no systemd unit. It runs in one of dcosctl afterwards, which does not start at boot. Don't start it by hand during the restore.`
 
 export const giveZookeeperUnit: Does<'give-zookeeper-unit'> = {
-  // The unit of an earlier restore may start an earlier version.
+  // Always reinstall the unit: one from an earlier restore may start an older version.
   look: async () => 'absent',
 
   async perform({ node }, world) {

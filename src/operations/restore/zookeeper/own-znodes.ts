@@ -8,7 +8,10 @@ import { type ClaimNode, counterBytes, paths, toBytes } from '../../../cluster/l
 import type { StepContext } from '../../../engine/ports.ts'
 import type { OwnZnode } from '../../../formats/zookeeper/image.ts'
 
-/** Keeps other runs out until this one has ended. @throws Error without a lock on disk */
+/**
+ * Returns the lock znodes that keep other runs out until this one has ended.
+ * @throws Error if no master has the run's lock on disk
+ */
 export async function ownZnodes(world: World, { run }: Pick<StepContext, 'run'>): Promise<readonly OwnZnode[]> {
   const held = claimsOn(await lookAtDisks(world)).find(({ node }) => node.run === run)
   if (!held) throw new Failed(`no master has the lock of run ${run} on its disk`)

@@ -25,7 +25,10 @@ import { readyForSwap } from '../swap/ready-for-swap.ts'
 import { membersReady, sayStandInUnit } from './members-ready.ts'
 import { acceptUnhealthyMaster, whoCanFill, wholeRestore } from './who-can-fill.ts'
 
-/** @throws DcosctlError REFUSED if the others can't fill it, or its disk is too full */
+/**
+ * Returns the plan for `restore --only zookeeper --node`.
+ * @throws DcosctlError REFUSED if the other servers can't supply the data, or the node's disk is too full
+ */
 export async function planRebuiltZookeeper(
   world: World,
   node: NodeName,
@@ -98,19 +101,22 @@ const settledMembers = (world: World): Promise<readonly Member[]> =>
     members => members.every(({ stands }) => stands !== 'behind'),
   )
 
-/** KiB. A transaction log takes 64 MiB from the start (apache/zookeeper FilePadding.java). */
+/** A transaction log takes 64 MiB from the start (apache/zookeeper FilePadding.java). */
 const emptyLog = 65_536
-/** Bytes of a znode's record in a snapshot, beside its path and data. */
+/** The size of a znode's record in a snapshot, not counting its path and data. */
 const perZnode = 100
 
-/** KiB for a log and two snapshots. A power of two, so that a saved plan still fits tomorrow. */
+/**
+ * Returns the space for a log and two snapshots, rounded up to a power of two so that a saved plan still matches
+ * tomorrow.
+ */
 async function roomFor(world: World, leader: NodeName | undefined): Promise<number> {
   const bytes = leader === undefined ? 0 : await estimateSnapshotBytes(world, leader)
   return 2 ** Math.ceil(Math.log2(emptyLog + (2 * bytes) / 1024))
 }
 
 async function estimateSnapshotBytes(world: World, leader: NodeName): Promise<number> {
-  // An ensemble may refuse `mntr`.
+  // A standalone ensemble may refuse `mntr`, so use the size of its snapshot file.
   if (isEnsemble(world))
     return (await upkeepOf(await world.hosts.host(leader), memberNamed(world, leader))).snapshotBytes || 0
   const counters = await serverCounters(world, leader)
@@ -119,7 +125,8 @@ async function estimateSnapshotBytes(world: World, leader: NodeName): Promise<nu
 }
 
 /**
- * Checks only this master, because the others may be upgraded already. @throws DcosctlError REFUSED
+ * Checks free space and returns the DC/OS version of this master only, because the others may already be upgraded.
+ * @throws DcosctlError REFUSED
  */
 async function versionWithRoom(world: World, node: NodeName, room: number): Promise<string> {
   const { version } = await askNode(world, node)

@@ -72,7 +72,10 @@ export const planZookeeper: Planner = async (world, backup, options) => {
   })
 }
 
-/** @throws DcosctlError REFUSED if the files don't prove the state */
+/**
+ * Rebuilds the state at the chosen zxid.
+ * @throws DcosctlError REFUSED if the files can't be verified to hold exactly that state
+ */
 async function prove(files: DataFiles, at: BackupState, { backup, object }: BackupSource): Promise<InspectedState> {
   const found = await inspect(files, { upTo: at.zxid, fuzzEnd: at.fuzzEnd })
   if (found.claim === 'exact') return found

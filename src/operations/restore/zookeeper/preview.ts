@@ -10,7 +10,7 @@ import type { BackupState } from './state-at.ts'
 
 export interface UnreadMembers {
   readonly members: readonly string[]
-  /** Of the first of them. */
+  /** The reason why the first of these members couldn't be read. */
   readonly why: string
 }
 
@@ -18,7 +18,7 @@ export interface ZookeeperPreview {
   readonly at: BackupState
   readonly leftOut: LeftOut
   readonly marks: Marks
-  /** For each group of members with the same data. */
+  /** The changes for each group of members with the same data. */
   readonly changes: readonly { readonly members: readonly string[]; readonly differences: Differences }[]
   readonly disagreement: string | undefined
   readonly unread: UnreadMembers | undefined
@@ -50,7 +50,10 @@ export function previewZookeeper(preview: ZookeeperPreview): readonly string[] {
   )
 }
 
-/** @param where empty if all members have the same data */
+/**
+ * Describes what the restore changes.
+ * @param where names the members; empty if all have the same data
+ */
 function sayDifferences({ created, set, deleted, instances }: Differences, where: string): readonly string[] {
   if (created.count + set.count + deleted.count === 0)
     return [

@@ -1,4 +1,4 @@
-// Chooses znodes by which a restored ZooKeeper can be recognized.
+// Picks sample znodes, used to verify that ZooKeeper serves the restored data.
 
 import { hex } from '../../../formats/zookeeper/damage.ts'
 import type { DataTree } from '../../../formats/zookeeper/large-state.ts'
@@ -14,7 +14,7 @@ export async function sampleOf(state: DataTree): Promise<readonly { readonly pat
   for await (const batch of state.parentsFirst()) {
     for (const [key, { ephemeralOwner, czxid }] of batch) {
       const counts = shownOwner(ephemeralOwner, state.rules) === 0n && !/^(\/(zookeeper|dcosctl)(\/.*)?)?$/.test(key)
-      // Skip paths that a client can't ask for as they are written.
+      // Skip paths that aren't printable ASCII: a client can't request them as they are written.
       if (!counts || !/^[\x20-\x7e]+$/.test(key)) continue
       if (at++ % every === 0 && found.length < most) found.push({ path: renderPath(key), czxid: hex(czxid) })
     }

@@ -1,4 +1,4 @@
-// Finds the state of a backup that `--at` means.
+// Finds the point in a backup that `--at` refers to.
 
 import { refused } from '../../../base/errors.ts'
 import { hex } from '../../../formats/zookeeper/damage.ts'
@@ -9,13 +9,19 @@ import type { RestoreOptions } from '../options.ts'
 
 export interface BackupState {
   readonly zxid: bigint
-  /** Milliseconds; when its last transaction happened. */
+  /** The time of its last transaction, in epoch milliseconds. */
   readonly time: number | undefined
-  /** Undefined for states before the server's report, which the files themselves must prove. */
+  /**
+   * The zxid that the server reported after its snapshot. Undefined for earlier states, which must be verified from the
+   * files alone.
+   */
   readonly fuzzEnd: bigint | undefined
 }
 
-/** Reads the backup's logs. @throws like `atOf` */
+/**
+ * Reads the backup's logs to resolve `--at`.
+ * @throws the same errors as `chooseState`
+ */
 export async function stateAt(
   files: DataFiles,
   asked: RestoreOptions['at'],
@@ -30,6 +36,7 @@ export async function stateAt(
 }
 
 /**
+ * Resolves `--at` against the backup's range of states.
  * @throws DcosctlError REFUSED naming the possible range, or both states if a clock was set back
  */
 export function chooseState(

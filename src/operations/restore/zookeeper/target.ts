@@ -1,12 +1,15 @@
-// What a restore of all of ZooKeeper asks of the cluster that it restores into.
+// The parts of a full ZooKeeper restore that depend on the kind of cluster.
 import type { RestoreZookeeperOptions } from '../../../../runbooks/restore-zookeeper.ts'
 import type { Marks } from '../../../formats/zookeeper/image.ts'
 import type { DcosPlan } from '../../../plan/dcos-plan.ts'
 
 export interface RestoreTarget {
-  /** @param running the version of its servers, if one serves */
+  /**
+   * Returns which special znode types (containers, TTL) the servers support.
+   * @param running the servers' version, if one is serving
+   */
   marks(running: string | undefined): Marks
-  /** What the restore means for it and its clients. */
+  /** Notes on how the restore affects the cluster and its clients. */
   readonly notes: readonly string[]
   runbook(options: Omit<RestoreZookeeperOptions, 'version'>): DcosPlan
 }

@@ -1,4 +1,4 @@
-// Finds the masters that can fill a ZooKeeper server, or explains what is wrong.
+// Finds the masters that a rebuilt ZooKeeper server can copy its data from, or explains why there are none.
 
 import { refused } from '../../../base/errors.ts'
 import { listVoters, nodeWord, zookeeperLogsOn } from '../../../cluster/context/kind.ts'
@@ -6,13 +6,16 @@ import type { World } from '../../../cluster/context/world.ts'
 import { type Member, majorityOf, troubleWithout } from '../../../plan/facts/zookeeper-members.ts'
 import type { NodeName } from '../../../plan/types.ts'
 
-/** For clusters without a quorum. */
+/** The command to suggest when a cluster has no quorum. */
 export const wholeRestore = 'dcosctl restore latest --only zookeeper'
 
-/** The value of `--accept` if another member of a large ensemble is down too. */
+/** The `--accept` value that allows a rebuild while another member of a large ensemble is down too. */
 export const acceptUnhealthyMaster = 'unhealthy-master'
 
-/** @throws DcosctlError REFUSED */
+/**
+ * Returns the healthy other members.
+ * @throws DcosctlError REFUSED if a rebuild is not safe
+ */
 export function whoCanFill(
   world: Pick<World, 'file'>,
   node: NodeName,
@@ -45,7 +48,7 @@ export function whoCanFill(
   )
 }
 
-/** Don't stop a working server while another one is down: perhaps you named the wrong one. */
+/** Refuses to stop a working server while another one is down: the operator may have named the wrong one. */
 function neededHere(node: NodeName, others: readonly Member[], why: string, look: string) {
   const [down, ...more] = others.filter(({ stands }) => stands === 'out')
   return refused(

@@ -1,4 +1,4 @@
-// Asks the bootstrap host, and lists the bundles that were prepared there.
+// Runs scripts on the bootstrap host, and lists the bundles that were prepared there.
 import { posix } from 'node:path'
 import { wrongUsage } from '../../../base/errors.ts'
 import { bootstrapName, type World } from '../../../cluster/context/world.ts'
@@ -9,17 +9,23 @@ import { listScript } from './scripts.ts'
 
 export interface Bundle {
   readonly genconf: string
-  /** That of the run that prepared it. */
+  /** The name of the run that prepared the bundle. */
   readonly name: string
-  /** Of its node upgrade script. */
+  /** The URL of the bundle's node upgrade script. */
   readonly url: string
 }
 
-/** The time is for reading an installer of more than a gigabyte. @throws as `askAsRoot` */
+/**
+ * Runs a script as root. The timeout allows for reading an installer of more than a gigabyte.
+ * @throws the same errors as `askAsRoot`
+ */
 export const askBootstrap = (world: World, script: string, ...args: readonly string[]): Promise<string> =>
   askAsRoot(world, bootstrapName, script, { purpose: 'working on the install bundle', args, timeoutMs: 180_000 })
 
-/** @throws DcosctlError USAGE */
+/**
+ * Returns the genconf folder on the bootstrap host.
+ * @throws DcosctlError USAGE if the cluster file has no valid one
+ */
 export function genconfOf({ file }: World): string {
   if (file.bootstrap) return checkedPath(file.bootstrap.genconf)
   throw wrongUsage(
@@ -28,13 +34,19 @@ export function genconfOf({ file }: World): string {
   )
 }
 
-/** The installer does not quote its paths. @throws DcosctlError USAGE */
+/**
+ * Rejects paths with special characters, because the installer doesn't quote its paths.
+ * @throws DcosctlError USAGE
+ */
 export function checkedPath(path: string): string {
   if (hostPath.safeParse(path).success) return posix.resolve(path)
   throw wrongUsage(`${path} must be an absolute path on the bootstrap host, without spaces or special characters.`)
 }
 
-/** The newest first. @throws as `askAsRoot` */
+/**
+ * Returns the prepared bundles, newest first.
+ * @throws the same errors as `askAsRoot`
+ */
 export async function preparedBundles(world: World): Promise<readonly Bundle[]> {
   if (!hostPath.safeParse(world.file.bootstrap?.genconf).success) return []
   const genconf = genconfOf(world)

@@ -1,4 +1,4 @@
-// Compares ip-detect and its like in genconf with those that a master runs.
+// Compares ip-detect and similar scripts in genconf with those that a master runs.
 
 import { bootstrapName, type World } from '../../../cluster/context/world.ts'
 import type { Settings } from '../../../cluster/dcos/config-yaml.ts'
@@ -10,7 +10,7 @@ import type { NodeName } from '../../../plan/types.ts'
 import { hostPath } from '../../../plan/values.ts'
 
 interface ComparedScripts {
-  /** For the plan, a sentence or two each. */
+  /** Notes for the plan, one per changed or uncompared script. */
   readonly changes: readonly string[]
   readonly pinned: NonNullable<ActionOf<'generate-bundle'>['scripts']>
 }

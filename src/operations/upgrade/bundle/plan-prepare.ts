@@ -35,7 +35,10 @@ export interface PrepareFlags extends RiskFlags {
   readonly installer: string
 }
 
-/** @throws DcosctlError USAGE or REFUSED; Failed */
+/**
+ * Returns the plan for `upgrade prepare`.
+ * @throws DcosctlError USAGE or REFUSED; Failed
+ */
 export async function planPrepare(world: World, flags: PrepareFlags, by: string): Promise<DcosPlan> {
   const { to } = flags
   const [genconf, installer] = [genconfOf(world), checkedPath(flags.installer)]
@@ -87,7 +90,7 @@ export async function planPrepare(world: World, flags: PrepareFlags, by: string)
   })
 }
 
-/** By the second line of an installer. Builds of your own have other names. */
+/** Maps the variant on an installer's second line to the DC/OS edition. Custom builds have other names. */
 const variants = new Map([
   ['None', 'open'],
   ['ee', 'enterprise'],

@@ -1,5 +1,5 @@
-// Shell scripts for the bootstrap host, after dcos/dcos gen/build_deploy and dcos_installer.
-// Beside genconf, `genconf-bundles/RUN/` has `url`, and the four entry files as `new/` and `old/`.
+// Shell scripts for the bootstrap host, based on dcos/dcos gen/build_deploy and dcos_installer. Next to genconf,
+// `genconf-bundles/RUN/` holds `url`, and the four entry files in `new/` and `old/`.
 
 import { rootFolderFunctions } from '../../../clients/ssh/other-user.ts'
 import { quote } from '../../../clients/ssh/quote.ts'
@@ -9,10 +9,10 @@ import { bootstrapAuthority } from '../../../cluster/dcos/programs.ts'
 import { sayFunction } from '../../../cluster/dcos/said.ts'
 import type { ActionOf } from '../../../plan/actions.ts'
 
-/** The only served files without a version in their names. New nodes begin with the last one. */
+/** The only served files without a version in their names. A new node starts by running the last one. */
 const entryFiles = 'bootstrap.latest cluster-package-list.latest cluster-package-info.json dcos_install.sh'
 
-/** `$1` is genconf, in all scripts. */
+/** The prologue of all scripts. `$1` is always the genconf folder. */
 const common = `genconf=$1 serve=$1/serve bundles=$1-bundles
 umask 022
 ${rootFolderFunctions}${writeFunctions}
@@ -32,7 +32,7 @@ guarded() {
 refuseForeign() { refuseWritable "$(guarded '' "$genconf" "$serve" "$bundles")" "$@"; }
 `
 
-/** The functions take options of find that limit the depth. None follows a link, not even `serve` itself. */
+/** These functions take `find` options that limit the depth. They follow no symlinks, not even `serve` itself. */
 const servedFileFunctions = `
 otherOwner="! -uid 0 ! -uid $me ! -uid \${SUDO_UID:-0}"
 writable='! -type l -perm /022'
@@ -44,14 +44,14 @@ refuseUnprotectable() {
 }
 `
 
-/** Prints something if `protectScript` has anything to change or to refuse. */
+/** Prints a path if `protectScript` would have anything to change or to refuse. */
 export const unprotectedScript = `${common}${servedFileFunctions}
 find "$serve" \\( $otherOwner -o $writable \\) -print -quit
 `
 
 /**
- * Level by level, from the top: once a folder is closed, nobody can replace what is in it. So each
- * entry is checked only after its folder was closed, and is still the same when chmod gets it.
+ * Removes group and other write permission level by level, from the top. Once a folder is protected nobody can replace
+ * its entries, so an entry can't change between its check and its chmod.
  */
 export const protectScript = `${common}${servedFileFunctions}
 refuseWritable "$genconf"
@@ -66,7 +66,10 @@ while :; do
 done
 `
 
-/** `$2`: the installer. Only reads: even its `--version` would unpack it, and load it into Docker. */
+/**
+ * Checks the bootstrap host and the installer `$2`. It never runs the installer: even `--version` would unpack it and
+ * load it into Docker.
+ */
 export const surveyScript = `${common}${servedFileFunctions}${sayFunction}
 for file in "$2" "$genconf/config.yaml"; do [ -f "$file" ] || refuse "there is no file $file"; done
 [ -d "$serve" ] || refuse "there is no folder $serve"
@@ -90,12 +93,15 @@ say installer "$(digest "$2")"
 say config "$(base64 <"$genconf/config.yaml")"
 `
 
-/** `$2`: the installer. Not part of `generateScript`: a unit of systemd doesn't know who used sudo. */
+/**
+ * Fails if other users can write to genconf or the installer `$2`. It is separate from `generateScript`, because a
+ * systemd unit doesn't know who used sudo.
+ */
 export const foreignScript = `${common}refuseForeign "$2"`
 
 /**
- * Each call of the installer kills the service that signs Exhibitor's certificates (Enterprise). It starts
- * it again only if it succeeds, and then in the folder that we delete.
+ * Restarts the service that signs Exhibitor's certificates (Enterprise). Each installer call kills it, and restarts it
+ * only on success, and then in a folder that we delete.
  */
 const restartAuthority = `
 hadAuthority=$(pidof ${bootstrapAuthority} || :)
@@ -108,7 +114,10 @@ restartAuthority() {
     echo "problem: ${bootstrapAuthority} could not be started again"
 }`
 
-/** Lines that begin with `problem:` say why it failed. A bundle counts once it has its `url`, which comes last. */
+/**
+ * Returns the script that generates a bundle. Output lines starting with `problem:` explain a failure. The `url` file
+ * is written last and marks the bundle complete.
+ */
 export const generateScript = (
   { genconf, installer, installerSha256, configSha256, scripts = [], from, to }: ActionOf<'generate-bundle'>,
   run: string,
@@ -166,13 +175,13 @@ while read -r file; do [ -e "$serve/$file" ] || place "$file" "$serve/$file"; do
 keep "$bundle/url" "$url"
 `
 
-/** `NAME=URL` of each bundle. */
+/** Prints `NAME=URL` for each bundle. */
 export const listScript = `${sayFunction}
 for file in "$1"-bundles/*/url; do
   [ ! -f "$file" ] || say "$(basename "\${file%/url}")" "$(cat "$file")"
 done`
 
-/** `$2`: the bundle. Prints the entry files that are not its own. */
+/** Prints the served entry files that differ from those of bundle `$2`. */
 export const differingScript = `${common}
 bundle=$bundles/$2
 [ -f "$bundle/new/dcos_install.sh" ] || refuse "there is no bundle in $bundle"
@@ -182,7 +191,9 @@ done)
 echo $differing
 `
 
-/** `$2`: the bundle. Each file is replaced whole, so this can be cut off anywhere and run again. */
+/**
+ * Serves the entry files of bundle `$2`. Each is replaced atomically, so the script can be interrupted and run again.
+ */
 export const exchangeScript = `${differingScript}
 refuseForeign
 set -e

@@ -25,7 +25,10 @@ export const protectServedFiles: Does<'protect-served-files'> = {
   },
 }
 
-/** From a master, since config.yaml on the bootstrap host may have been edited already. */
+/**
+ * Saves the running configuration from a master, because config.yaml on the bootstrap host may already have been
+ * edited.
+ */
 export const keepConfig: Does<'keep-config'> = {
   look: async ({ genconf, name }, world) =>
     (await askBootstrap(world, '[ ! -e "$1" ] || echo there', `${genconf}/${name}`)) ? 'in-place' : 'absent',

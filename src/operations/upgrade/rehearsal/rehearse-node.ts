@@ -15,7 +15,7 @@ import type { ActionOf } from '../../../plan/actions.ts'
 import { reconnectedFile, rehearsalScript } from './script.ts'
 
 export const rehearseNode: Does<'rehearse-node'> = {
-  /** It leaves nothing by which it could be found done. */
+  /** A rehearsal leaves no trace on the node, so it can never be found already done. */
   look: async () => 'absent',
 
   async perform(action, world, context) {
@@ -27,7 +27,7 @@ export const rehearseNode: Does<'rehearse-node'> = {
       problems.push(`it runs ${version}, and the script upgrades from ${script.from}`)
     const evidence = await runAcrossReconnect(action, world, context).catch(note)
     const host = await world.hosts.host(node)
-    // After a failure it would mostly fail for the same reason.
+    // Don't report a cleanup error after a failure: it usually has the same cause.
     await removeStep(host, stepNameOf(world, node, context)).catch(error => evidence !== undefined && note(error))
     if (evidence === undefined || problems.length > 0) throw new Failed(problems.join('; '))
     return evidence
@@ -60,7 +60,10 @@ async function runAcrossReconnect(
   throw new Failed(ended.state === 'ended' && output ? output : sayEnd(says, ended))
 }
 
-/** Its step only waits for a process that is gone: this run holds the lock. */
+/**
+ * Removes the step of a killed rehearsal. That is safe: this run holds the lock, so the process that the step waits for
+ * is gone.
+ */
 async function removeKilledRehearsal(host: Host): Promise<void> {
   const step = await findRunningStep(host)
   if (step && isRehearsalStep(step.part)) await removeStep(host, step)

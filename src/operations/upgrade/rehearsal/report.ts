@@ -11,7 +11,7 @@ import type { NodeName, Part, PartId } from '../../../plan/types.ts'
 
 interface Problem {
   readonly part: PartId
-  /** Null if it is not about one node. */
+  /** Null if the problem is not about a single node. */
   readonly node: NodeName | null
   readonly says: string
   readonly remedy: string | null
@@ -37,7 +37,7 @@ function problemsOf(parts: readonly Part[], node: NodeName | null, { steps, gate
     gate({ id: part, title }) {
       const { is, verdict } = gates.get(part) ?? {}
       if (is !== 'unwell' || !verdict) return
-      // A rehearsal is not resumed, so nothing in it is overridden.
+      // Drop hints to override a gate, because a rehearsal is never resumed.
       const remedy = offersOverride(verdict.remedy) ? undefined : verdict.remedy
       problems.push({
         part,
@@ -50,7 +50,7 @@ function problemsOf(parts: readonly Part[], node: NodeName | null, { steps, gate
   return problems
 }
 
-/** The same problem on many nodes is one line. */
+/** Formats the problems, merging the same problem on many nodes into one line. */
 function formatProblems(problems: readonly Problem[]): readonly string[] {
   const withoutNode = ({ node, says }: Problem) =>
     node ? says.replaceAll(/[\w-]+(?:\.[\w-]+)*/g, word => (word === node ? 'NODE' : word)) : says
@@ -67,7 +67,7 @@ export interface RehearsalEnding {
   readonly problems: readonly Problem[]
 }
 
-/** For a rehearsal that has tried all its parts. */
+/** Builds the report of a rehearsal that has run all its steps and gates. */
 export function reportRehearsal(state: RunState): Report<RehearsalEnding> {
   const { run, plan } = state
   const problems = findProblems(state)

@@ -1,17 +1,18 @@
-// The harmless step of a rehearsal: all that an upgrade needs on a node, without installing anything.
+// The script of a rehearsal: it tries everything that an upgrade needs on a node, without installing anything.
 import { packagesFolder } from '../../../cluster/dcos/upgrade-script.ts'
 import type { UpgradeScript } from '../../../plan/actions.ts'
 import { downloadedScript, downloadScript } from '../download-script.ts'
 
-/** A file in the step's folder. The step waits for it, so that it is sure to outlive its connection. */
+/** A marker file in the step's folder. The step waits for it, which proves that the step outlives its connection. */
 export const reconnectedFile = 'reconnected'
 
 /** Our own estimate of how much larger a package is once it is unpacked. */
 const unpackFactor = 5
 
 /**
- * It prints a line for each problem, and then fails. pkgpanda skips packages that it has, downloads
- * one at a time to /tmp, and unpacks it from there (dcos/dcos pkgpanda, requests_fetcher).
+ * Returns the script, which prints a line for each problem and then fails. Its space estimate follows pkgpanda, which
+ * skips installed packages, downloads one at a time to /tmp, and unpacks it from there (dcos/dcos pkgpanda,
+ * requests_fetcher).
  */
 export const rehearsalScript = (script: UpgradeScript, packages = packagesFolder): string => `set -uf
 folder=\${0%/*}

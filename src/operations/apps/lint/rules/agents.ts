@@ -45,7 +45,7 @@ const units: Readonly<Record<keyof AgentSize, string>> = {
   gpus: 'GPUs',
 }
 
-/** Some agents satisfy its constraints, but none is large enough. */
+/** Reports an app for which some agents satisfy the constraints, but none is large enough. */
 function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
   const { top, acceptedRoles, constraints } = workload
   const places = allowedPlaces(workload, cluster)
@@ -74,7 +74,7 @@ function tooLittleRoom(workload: Workload, cluster: LiveCluster): readonly RuleP
   }))
 }
 
-/** For UNIQUE and its like, which count how many instances have the same value. */
+/** Checks constraints such as UNIQUE, which limit how many instances may share a value. */
 function tooManyInstances(workload: Workload, cluster: LiveCluster): readonly RuleProblem[] {
   const wanted = workload.instances.number ?? 1
   const limits = workload.constraints

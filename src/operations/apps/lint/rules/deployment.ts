@@ -3,7 +3,7 @@ import { placesFor } from '../fitting.ts'
 import { oneProblem, type Rule } from '../rule.ts'
 import type { Workload } from '../workload.ts'
 
-/** Its data belongs to one instance, or its author says so. */
+/** True if the app's volumes belong to one instance, or its label or upgrade strategy forbids a second. */
 const mustNotRunTwice = ({ top, upgradeStrategy }: Workload): boolean =>
   top.at('labels', 'MARATHON_SINGLE_INSTANCE_APP').text === 'true' ||
   (upgradeStrategy.at('minimumHealthCapacity').number === 0 &&
@@ -16,14 +16,14 @@ export const singleInstance: Rule = {
   id: 'single-instance',
   severity: 'warning',
   why: 'When its agent fails, the app is down until Marathon has started it elsewhere. That takes minutes.',
-  // Without a number in the file, an update keeps what somebody scaled to.
+  // Only flag an explicit 1: without a number in the file, an update keeps the current scale.
   find: workload =>
     workload.instances.number === 1 && !mustNotRunTwice(workload)
       ? oneProblem(workload.instances, 'There is only one instance.', 'run at least two, if the app allows it')
       : [],
 }
 
-/** Then the old instance has to go before a new one can start. */
+/** True if the old instance may have to stop before a new one can be placed. */
 const hasOnePlace = ({ top, constraints }: Workload): boolean => {
   const container = top.at('container')
   const ports = [...container.at('portMappings').items, ...container.at('docker', 'portMappings').items]
@@ -69,7 +69,7 @@ export const deploymentCannotProceed: Rule = {
     const keepsAll = Math.ceil(wanted * (upgradeStrategy.at('minimumHealthCapacity').number ?? 1)) >= wanted
     const alone = constraints.find(({ field, operator }) => field === 'hostname' && operator === 'UNIQUE')
     if (!cluster || !keepsAll || !alone || persistentVolumes.length > 0 || wanted === 0) return []
-    // Where even fewer fit, `no-agent-fits` says so.
+    // If even fewer agents fit, `no-agent-fits` reports it.
     if (placesFor(workload, cluster).length !== wanted) return []
     return oneProblem(
       alone.at,

@@ -1,4 +1,4 @@
-// Rules about forms that Marathon accepts, but shows differently.
+// Rules about notations that Marathon accepts, but returns in another form.
 import { artifactOf } from '../../../../clients/marathon/rules/containers.ts'
 import { oneProblem, type Rule } from '../rule.ts'
 

@@ -46,7 +46,7 @@ export const uselessHealthCheck: Rule = {
   ),
 }
 
-/** Seconds from the end of the grace period until an instance is killed. Our own choice. */
+/** The minimum time between the end of the grace period and killing an instance. Our own choice. */
 const minGraceSeconds = 15
 
 export const impatientHealthCheck: Rule = {

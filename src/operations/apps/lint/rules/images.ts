@@ -4,7 +4,7 @@ import { everyContainer, isTemplate, oneProblem, type Rule } from '../rule.ts'
 interface Image {
   readonly registry: string | undefined
   readonly name: string
-  /** Why it can be another image tomorrow. */
+  /** The reason why the image may change over time; undefined if it is pinned. */
   readonly moves: 'without-tag' | 'latest' | undefined
 }
 
@@ -19,7 +19,7 @@ function readImage(text: string): Image {
   return { registry: hasRegistry ? first : undefined, name, moves: digest === undefined ? moves : undefined }
 }
 
-/** Whether agents that pull this image on different days may get different ones. */
+/** True if agents that pull this image on different days may get different versions. */
 export const canMove = (image: string): boolean => !isTemplate(image) && readImage(image).moves !== undefined
 
 const hub = ['docker.io', 'index.docker.io', 'registry-1.docker.io', 'registry.hub.docker.com']
@@ -68,7 +68,7 @@ export const imageFromPublicRegistry: Rule = {
   ),
 }
 
-/** What the Mesos containerizer can't do (mesosphere/marathon docs/docs/native-docker.md). */
+/** Docker settings that the Mesos containerizer doesn't support (mesosphere/marathon docs/docs/native-docker.md). */
 const needsDocker = ['privileged', 'parameters']
 
 export const dockerContainerizer: Rule = {

@@ -16,7 +16,7 @@ import {
   secretInEnvironment,
 } from './secrets.ts'
 
-/** About what Marathon would accept. */
+/** Rules about risks in definitions that Marathon would accept. */
 export const riskRules: readonly Rule[] = [
   noAgentFits,
   deploymentCannotProceed,
@@ -41,7 +41,7 @@ export const riskRules: readonly Rule[] = [
 
 export const rules: readonly Explained[] = [...Object.values(marathonRules), ...riskRules]
 
-/** A finding of `apps lint` itself. */
+/** The rule that `apps lint` reports for a file that it can't parse. */
 export const brokenFile = {
   id: 'broken-file',
   severity: 'error',

@@ -1,4 +1,4 @@
-// Turns Marathon's own objections into findings. What it objects to is in `marathon/rules/`.
+// Turns Marathon's validation errors into lint findings. The validation itself is in `clients/marathon/rules/`.
 import { closest } from '../../../../cli/did-you-mean.ts'
 import { idPattern } from '../../../../clients/marathon/rules/names.ts'
 import { hasNothing } from '../../../../clients/marathon/rules/shape.ts'
@@ -49,7 +49,7 @@ export const marathonRules = {
   },
 } as const satisfies Record<string, Explained>
 
-/** Undefined if it is not worth a finding. */
+/** Returns the rule and problem for an objection, or undefined if it is not worth a finding. */
 export function problemOf(
   objection: PlacedObjection,
   cluster: LiveCluster | undefined,
@@ -76,14 +76,14 @@ export function problemOf(
   return [is === 'malformed' ? marathonRules.value : marathonRules.definition, corrected]
 }
 
-/** People use these as comments, and to hold the anchors of YAML. */
+/** Field names that people use for comments, or to hold YAML anchors. */
 const remark = /^([_.#].*|x-.*|\$schema|\/\/.*|description|comments?|notes?)$/i
 
-/** Old versions of Marathon show an empty `storeUrls`. */
+/** True for comment fields, and for the empty `storeUrls` that old versions of Marathon return. */
 const isRemark = ({ path, at }: PlacedObjection): boolean =>
   remark.test(String(path.at(-1))) || (path[0] === 'storeUrls' && hasNothing(at.value))
 
-/** Fields that people often write too high up. */
+/** Fields that people often put at the top level by mistake, listed under their correct parent. */
 const homes = {
   app: {
     container: ['volumes', 'portMappings', 'docker'],

@@ -4,10 +4,10 @@ import type { LocatedValue } from '../../../../clients/marathon/located-value.ts
 import { everyContainer, type Rule } from '../rule.ts'
 import type { Container } from '../workload.ts'
 
-/** MB. The least that a container gets (apache/mesos src/slave/constants.hpp, MIN_MEMORY). */
+/** The minimum memory that Mesos gives a container (apache/mesos src/slave/constants.hpp, MIN_MEMORY). */
 const least = 32
 
-/** MB. A JVM takes about 100 without any application. Our own choice. */
+/** Our own choice. A JVM takes about 100 MB without any application. */
 const leastForJava = 256
 
 const javaImage = /(^|[/-])(java|openjdk|jdk|jre|tomcat|jetty|kafka|cassandra|elasticsearch|zookeeper)\b/
@@ -26,8 +26,8 @@ export const tooLittleMemory: Rule = {
 }
 
 /**
- * MB. Beside its heap, a JVM needs memory for classes, threads and buffers, and more of it for a
- * larger heap. Our own choice.
+ * Besides its heap, a JVM needs memory for classes, threads and buffers, and more for a larger heap. The formula is our
+ * own.
  */
 const neededWithHeap = (heap: number): number => heap + Math.ceil(heap / 10) + 100
 
@@ -62,5 +62,4 @@ function heapOf({ commands, variables }: Container): { readonly megabytes: numbe
   return undefined
 }
 
-/** MB. */
 const perUnit: Readonly<Record<string, number>> = { '': 1 / 1024 / 1024, k: 1 / 1024, m: 1, g: 1024 }

@@ -5,7 +5,7 @@ import { everyContainer, oneProblem, type Rule, type RuleProblem } from '../rule
 import type { Container } from '../workload.ts'
 
 const secretName = /(^|_)(SECRET|PASSWORD|PASSWD|PASS|PWD|TOKEN|CREDENTIALS?|API_?KEY|ACCESS_?KEY|PRIVATE_?KEY)(_|$)/i
-/** `DB_PASSWORD_FILE` is a path, and `TOKEN_TTL` a duration. */
+/** Suffixes of variables that hold no secret: `DB_PASSWORD_FILE` is a path, and `TOKEN_TTL` a duration. */
 const aboutSecret = /_(FILE|PATH|URL|URI|TTL|EXPIRY|TIMEOUT|LENGTH|ID|NAME|ENABLED|REQUIRED)$/i
 const withPassword = /:\/\/[^/\s:@]*:[^/\s:@]+@/
 const isFilledInLater = (text: string): boolean => /^(\$\{.*\}|\{\{.*\}\}|\$\w+|%\w+%)$/.test(text)
